@@ -109,7 +109,8 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean, by: Observ
   const failed = proxies.filter(({ state }) => state === 'down' || (state === 'unready' && takesWrites))
   if (proxies.length > 0 && proxies.every(row => row.drained || failed.includes(row))) {
     const drained = proxies.find(row => !failed.includes(row))
-    const remedy = drained && `${command('resume', drained.address)} brings a drained one back.`
+    const name = drained && (by === 'nodes' ? hostIn(drained.address) : drained.address)
+    const remedy = name && `${command('resume', name)} brings a drained one back.`
     yield problem('no-proxy', null, 'No proxy is ready for applications.', { remedy })
   }
   for (const row of failed) {

@@ -34,7 +34,7 @@ export function distinctProxies(heard: readonly HeardProxy[]): HeardProxy[] {
 /** @param servers a proxy at the host of one is on its machine */
 export function proxyMembers(proxies: readonly HeardProxy[], servers: readonly MemberRow[]): MemberRow[] {
   return proxies.map(proxy => {
-    const { host, isWatching, machine, state, url, version } = proxy
+    const { host, isDrained, isWatching, machine, state, url, version } = proxy
     const address = addressOfProxy(proxy)
     const neighbour = servers.find(each => hostIn(each.address) === host)
     return {
@@ -43,8 +43,8 @@ export function proxyMembers(proxies: readonly HeardProxy[], servers: readonly M
       machine: neighbour?.machine ?? machine ?? machineByAddress(address),
       role: null,
       listed: false,
-      drained: false,
-      state: !isWatching ? 'down' : state === 'unready' ? state : 'up',
+      drained: isDrained,
+      state: !isWatching ? 'down' : state === 'unready' && !isDrained ? state : 'up',
       ...(version && { version: `Holdfast ${version}` }),
       ...(url && { url }),
     }

@@ -57,6 +57,7 @@ export interface ShardProxy extends ProxyDetails {
   readonly state: ProxyReport
   /** It has `logins-from`. */
   readonly borrowsLogin: boolean
+  readonly isDrained: boolean
 }
 
 /** A row of PROXY LIST. */
@@ -68,7 +69,7 @@ export interface HeardProxy extends ShardProxy {
   readonly login: ProxyLogin
 }
 
-const placed = record({ host: word, port, state: oneOf(PROXY_REPORTS), borrowsLogin: flag })
+const placed = record({ host: word, port, state: oneOf(PROXY_REPORTS), borrowsLogin: flag, isDrained: flag })
 const heard = record({ isWatching: flag, ageMs: count, login: oneOf(PROXY_LOGINS) })
 
 export function readShardProxy(json: string): ShardProxy | null {

@@ -29,6 +29,9 @@ export interface ClusterView {
   readonly id: string
   readonly runId: string
   readonly deployment: string
+  /** Its own IP address and name, and whether its shard's record has it as drained. */
+  readonly hosts: readonly string[]
+  readonly isDrained: boolean
   readonly shards: readonly ShardView[]
   /** The proxy applies these itself: whether clients must log in, `timeout`, and the limits of a request. */
   readonly needsLogin: boolean
@@ -42,6 +45,8 @@ const clusterView = record({
   id: word,
   runId: word,
   deployment: word,
+  hosts: listOf(word),
+  isDrained: flag,
   needsLogin: flag,
   idleS: count,
   bulkMax: count,

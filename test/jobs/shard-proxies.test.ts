@@ -31,9 +31,17 @@ async function start() {
   return { bed, scene, proxies, tool }
 }
 
-test('proxies that are dead, hang, are full or have an old password show in status, page and metrics', async () => {
+test('a proxy shows that is drained, dead or full, hangs, or has an old password', async () => {
   const { bed, scene, proxies, tool } = await start()
   const [, dead, hung, own] = proxies
+  const unready = (): (string | null)[] => proxies.map(({ unit }) => unit.machine.node.unreadiness)
+  await tool(`members drain ${dead.host.name} -u URL`)
+  await bed.sleep(2500)
+  expect(unready()).toEqual([null, 'drained', null, null])
+  expect(await tool('status URL')).toMatch(new RegExp(`^cluster: healthy.*${dead.address} +drained`, 's'))
+  await tool(`members resume ${dead.host.name} -u URL`)
+  await bed.sleep(1500)
+  expect(unready()).toEqual([null, null, null, null])
   own.unit.config += 'maxclients 1\n'
   await own.unit.stop('SIGTERM')
   expect(await tool('status URL')).toMatch(/^cluster: healthy/)

@@ -5,7 +5,7 @@ import { count, table } from '../output.ts'
 
 export interface ProxyRow {
   readonly address: string
-  readonly state: (typeof STATES)[keyof typeof STATES] | 'down'
+  readonly state: (typeof STATES)[keyof typeof STATES] | 'drained' | 'down'
   readonly version: string | null
   readonly url: string | null
   readonly clients: number
@@ -15,8 +15,9 @@ export interface ProxyRow {
 const STATES = { ok: 'up', unready: 'unready', gone: 'draining' } as const
 
 export function proxyRow(proxy: HeardProxy): ProxyRow {
-  const { isWatching, version = null, url = null, capacity } = proxy
-  const [state, clients] = isWatching ? [STATES[proxy.state], proxy.clients] : ['down' as const, 0]
+  const { isDrained, isWatching, version = null, url = null, capacity } = proxy
+  const state = !isWatching ? 'down' : isDrained ? 'drained' : STATES[proxy.state]
+  const clients = isWatching ? proxy.clients : 0
   return { address: addressOfProxy(proxy), state, version, url, clients, capacity }
 }
 

@@ -37,6 +37,8 @@ export class Cluster implements Backend, Shards {
   private lastId: number
   private turn = 0
   private isUpdateDue = false
+  /** All nodes of its host are, by their last word. */
+  private isDrained = false
 
   constructor(store: ConfigStore, host: Host) {
     const membership = new Membership(store, store.text('deployment-id'))
@@ -57,6 +59,7 @@ export class Cluster implements Backend, Shards {
           ...membership.ownAddress(laddr),
           url: membership.url(laddr),
           state: host.report(),
+          isDrained: this.isDrained,
           borrowsLogin: store.text('logins-from') !== '',
         } satisfies ShardProxy),
       objection: ({ deployment }) =>
@@ -82,6 +85,7 @@ export class Cluster implements Backend, Shards {
 
   get unreadiness(): string | null {
     const { problem } = this.watches
+    if (this.isDrained) return 'drained'
     if (this.view === null && this.watches.sightings().length > 0) return NOT_FORMED
     if (!this.isKnown) return problem || 'no node has named the shards'
     return this.map.owners.every(({ isLost }) => isLost) ? 'the shards are out of reach' : null
@@ -132,6 +136,9 @@ export class Cluster implements Backend, Shards {
     const { map } = this
     const { version } = map
     const sightings = map.select(this.watches.sightings())
+    const { host } = this.membership.ownAddress('')
+    const neighbours = this.watches.sightings().filter(({ view }) => host !== '' && view.hosts.includes(host))
+    if (neighbours.length > 0) this.isDrained = neighbours.every(({ view }) => view.isDrained)
     this.isUpdateDue = false
     this.connected = new Set(sightings.map(({ view }) => view.id)).size
     if (sightings.length === 0) return

@@ -69,6 +69,8 @@ export class ProxyViews {
       deployment: this.deploymentId(),
       id: myself.id,
       runId,
+      hosts: [myself.ip, myself.hostname],
+      isDrained: options.standing === 'drained',
       shards: [...members.values()].filter(isKnown).map(shardOf),
       needsLogin: host.users.passwordNeeded,
       idleS: settings.timeoutSeconds,
