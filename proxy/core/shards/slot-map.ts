@@ -3,6 +3,7 @@
  * every request, so a wrong map costs time and nothing else.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { isLoopback } from '../../../shared/client/local.ts'
 import type { NodeView, Ranges, ShardView } from '../../../shared/resp/proxy-shards.ts'
 import type { Address } from '../../config/directives.ts'
 import { isSame } from '../membership.ts'
@@ -82,10 +83,15 @@ export class SlotMap {
     return gone
   }
 
-  private addressOf({ host, id, port, tlsPort }: NodeView, { address, view }: Sighting): Address | null {
+  private addressOf(
+    { host, id, port, tlsPort }: NodeView,
+    { address, isLocal, view }: Sighting,
+  ): Address | null {
     if (id === view.id && host === '') return address
     const usable = this.proxy.usesTls ? tlsPort : port
-    return host === '' || usable === 0 ? null : { host, port: usable }
+    if (host === '' || usable === 0) return null
+    // The nodes of a host may have found each other by its name, which there stands for a loopback address.
+    return { host: !isLocal && isLoopback(host) ? address.host : host, port: usable }
   }
 
   /** Takes all claims about one shard. Returns that of its primary, if it answers. */

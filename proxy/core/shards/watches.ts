@@ -3,6 +3,7 @@
  * second, and sends a change of a primary or of a slot's owner at once.
  */
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
+import { isLoopback } from '../../../shared/client/local.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
 import { RespClient } from '../../../shared/resp/client.ts'
 import { type ClusterView, readClusterView } from '../../../shared/resp/proxy-shards.ts'
@@ -28,6 +29,8 @@ const NO_LOGIN = "NOAUTH The proxy's own login is missing or wrong; see HOLDFAST
 /** A view, and where it comes from. */
 export interface Sighting {
   readonly address: Address
+  /** Whether we reach it by loopback. */
+  readonly isLocal: boolean
   readonly view: ClusterView
 }
 
@@ -66,7 +69,9 @@ export class Watches {
   }
 
   sightings(): Sighting[] {
-    return this.watches.flatMap(({ address, view }) => (view === null ? [] : [{ address, view }]))
+    return this.watches.flatMap(({ address, laddr, view }) =>
+      view === null ? [] : [{ address, isLocal: isLoopback(laddr), view }],
+    )
   }
 
   /** Why no node gives us its view; '' if one does, or none has been reached yet. */

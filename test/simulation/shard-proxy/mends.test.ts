@@ -125,3 +125,14 @@ test('a blocked pop waits on when its primary hands over', () => {
   world.run(50)
   expect(popper.replies).toEqual([`*2\r\n$1\r\n${A}\r\n$1\r\nx`])
 })
+
+test('a loopback address in the view of a node on another host stands for that host', () => {
+  const { connect, scene, world } = start()
+  // Its neighbour has found it by the host's name, and was the first to greet it after its start.
+  scene.owner(B)!.node.cluster!.state.myself.ip = '127.0.1.1'
+  world.run(1500)
+  const client = connect()
+  client.send(`SET ${B} 1`)
+  world.run(1000)
+  expect(client.replies).toEqual(['+OK'])
+})
