@@ -8,7 +8,7 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import type { Suite } from './.ci/suites.ts'
-import { inLongSuite, withoutProxy, withoutQuorum } from './test/differential/proxied.ts'
+import { inLongSuite, withoutProxy, withoutQuorum, withShards } from './test/differential/proxied.ts'
 
 const minute = 60_000
 /** After this time a test that starts processes has hung: it is many times what the longest one takes. */
@@ -208,6 +208,11 @@ export const variants: Record<Suite, Projects> = {
         include: withoutQuorum,
         exclude: inLongSuite,
         env: { PROXY: 'yes' },
+      }),
+      withProcesses('sharded', {
+        include: withShards,
+        setupFiles: ['test/support/shard-refusals.ts'],
+        env: { PROXY: 'shards' },
       }),
       withProcesses('unabridged', { include: abridged, env: ofReleaseSuite }),
       withProcesses('further-comparisons', { include: seededComparisons, env: ofReleaseSuite }),

@@ -73,7 +73,9 @@ async function same(input: string): Promise<void> {
 }
 
 describe.each(Object.entries(inputs))('%s', (_, cases) => {
-  test.concurrent.each(cases.map(input => [quoted(input).slice(0, 100), input]))('%s', (_, input) =>
+  // With shards, a transaction cannot subscribe.
+  const taken = cases.filter(input => process.env.PROXY !== 'shards' || !/^MULTI\s+SUBSCRIBE/.test(input))
+  test.concurrent.each(taken.map(input => [quoted(input).slice(0, 100), input]))('%s', (_, input) =>
     same(input),
   )
 })

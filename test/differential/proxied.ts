@@ -11,7 +11,7 @@ function files(byReason: Record<string, string>): string[] {
 /** The others pass the proxy in the release suite. */
 export const inLongSuite = files({
   'they have every form of request and reply, and the state of a connection':
-    'across-types-commands conversations key-commands later-commands protocol script-debugger scripts peers/accounts',
+    'conversations key-commands later-commands protocol script-debugger peers/accounts',
 })
 
 /** These run with PROXY=yes. */
@@ -32,4 +32,10 @@ export const withoutProxy = files({
   'Holdfast is a replica, or the client is':
     'boundaries.long dialects every-write file-exchange replicas replication-stream',
   "they look at the server's own sockets, or count their bytes": 'info-fields push-order tls-directives',
+})
+
+/** These also run with PROXY=shards. `shards.test.ts` has the random streams of requests. */
+export const withShards = files({
+  'they hold for any number of servers':
+    'conversations protocol scripts script-values generated-scripts scan-iteration vector-sets',
 })

@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { encodeRequest, type RawClient } from '../support/raw-client.ts'
 import { type Reply, show } from '../support/reply.ts'
-import { direct, startHoldfast, startRedis } from '../support/servers.ts'
+import { direct, startHoldfast, startRedis, unsharded } from '../support/servers.ts'
 import { abuses } from './scripts/abuse-cases.ts'
 import { callCases } from './scripts/call-cases.ts'
 import { conditions, flagCases, flagLibrary } from './scripts/flag-cases.ts'
@@ -134,7 +134,7 @@ async function play(scene: (stage: Stage) => Promise<void>): Promise<void> {
   expect(ours).toEqual(theirs)
 }
 
-test.each(Object.entries(slowScenes))('others wait for a script: %s', (_name, scene) => play(scene))
+unsharded.each(Object.entries(slowScenes))('others wait for a script: %s', (_name, scene) => play(scene))
 
 test.each(Object.entries(endless))('SCRIPT KILL ends %s', (_name, code) =>
   play(async ({ script, other, tell }) => {

@@ -5,7 +5,7 @@ import { freePort } from './free-port.ts'
 import type { Arg, RawClient } from './raw-client.ts'
 import { plain } from './reply.ts'
 import type { Maker, ProcessOptions } from './server-process.ts'
-import { type ServerProcess, startServer } from './servers.ts'
+import { type ServerProcess, startServer, startShardProxy } from './servers.ts'
 
 const PATIENCE_MS = 60_000
 
@@ -135,4 +135,14 @@ export async function startShards(args: readonly string[] = []): Promise<Cluster
   await formCluster(nodes, nodes.length)
   for (const node of nodes) await untilAgreed(nodes, node)
   return nodes
+}
+
+/** In place of a server with these options, for PROXY=shards. The nodes get them after they have met. */
+export async function startUrlOfShards({ args = [] }: ProcessOptions): Promise<ServerProcess> {
+  const nodes = await startShards()
+  const settings = args.map(arg => arg.replace(/^--/, ''))
+  for (const node of settings.length > 0 ? nodes : []) await node.demand('CONFIG', 'SET', ...settings)
+  const proxy = await startShardProxy([nodes[0].port], { args: ['--cross-shard-writes', 'yes'] })
+  proxy.companions.push(...nodes.map(({ process }) => process))
+  return proxy
 }

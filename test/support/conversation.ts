@@ -119,8 +119,8 @@ export async function converse(server: { port: number; clientPort?: number }, te
     }
   } finally {
     for (const client of clients.values()) client.close()
+    expect(actual.join('\n')).toBe(expected.join('\n'))
   }
-  expect(actual.join('\n')).toBe(expected.join('\n'))
 }
 
 /** The server's description of a client, '' when it does not know it. */
@@ -135,6 +135,7 @@ async function blocked(client: RawClient, server: { port: number }): Promise<voi
   const observer = await RawClient.connect({ port: server.port })
   const end = Date.now() + 60_000
   while (!/flags=\w*b/.test(await lineOf(client, observer))) {
+    if (client.unread > 0) throw new Error(`a client does not wait, but gets ${show(await client.next())}`)
     if (Date.now() > end) throw new Error('after a minute a client is still not what the conversation says')
   }
   observer.close()
@@ -154,7 +155,9 @@ async function hear(
       await blocked(client, server)
       continue
     }
-    const said = await client.next().then(show, (error: Error) => `(${error.message})`)
+    // See shard-refusals.ts.
+    const failed = (error: Error) => (error.name === 'Refusal' ? Promise.reject(error) : `(${error.message})`)
+    const said = await client.next().then(show, failed)
     const wanted = pattern.join('\n')
     expected.push(wanted)
     actual.push(matches(said, pattern) ? wanted : said)

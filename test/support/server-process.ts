@@ -55,7 +55,8 @@ const subject: Maker = process.env.SUBJECT === 'redis-server' ? 'redis' : 'holdf
 
 /**
  * With PROXY=yes, `connect` reaches each Holdfast server through a proxy. With PROXY=quorum that server also
- * gets two replicas and quorum writes, so that it records its replies.
+ * gets two replicas and quorum writes, so that it records its replies. With PROXY=shards it is the proxy of
+ * three shards.
  */
 const through = process.env.PROXY ?? ''
 const QUORUM = '--quorum-writes receipt --quorum-lease 10000 --quorum-timeout 60000'
@@ -117,7 +118,7 @@ export class ServerProcess {
 
   /** See PROXY. */
   get clientPort(): number {
-    return (this.companions[0] ?? this).port
+    return (this.isProxy ? this : (this.companions[0] ?? this)).port
   }
 
   get pid(): number {
@@ -307,8 +308,10 @@ export function spawnBare(args: string[], options: ProcessOptions & { stdin?: st
 }
 
 export async function startHoldfast(options: ProcessOptions = {}): Promise<ServerProcess> {
+  const isDirect = through === '' || /cluster-enabled|replicaof/.test(`${options.args} ${options.config}`)
+  if (through === 'shards' && !isDirect) return (await import('./cluster.ts')).startUrlOfShards(options)
   const server = await launch(subject, false, { ...options, args: [...quorum, ...(options.args ?? [])] })
-  if (through === '' || /cluster-enabled|replicaof/.test(`${options.args} ${options.config}`)) return server
+  if (isDirect) return server
   const replicas = through === 'quorum' ? await addSyncSet(server) : []
   server.companions.push(await startProxy([await fixedSentinel(server.port)]), ...replicas)
   return server

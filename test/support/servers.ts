@@ -17,10 +17,13 @@ export {
   startShardProxy,
 } from './server-process.ts'
 
-const leaveOut = (): void => {}
+const leaveOut = Object.assign((): void => {}, { each: () => leaveOut })
 
 /** `test`, for what cannot pass a proxy, such as a change of role. With PROXY it declares nothing. */
-export const direct = process.env.PROXY ? Object.assign(leaveOut, { each: () => leaveOut }) : test
+export const direct = process.env.PROXY ? leaveOut : test
+
+/** The same with PROXY=shards, for what needs one server's files or connections, or could not see a refusal. */
+export const unsharded = process.env.PROXY === 'shards' ? leaveOut : test
 
 const shownChars = 6000
 

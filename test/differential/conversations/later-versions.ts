@@ -3,6 +3,7 @@
  * only.
  */
 import { expect, test } from 'vitest'
+import { unsharded } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 const polygon =
@@ -394,7 +395,7 @@ export function laterVersions(subject: Subject): void {
       *-1
     `))
 
-  test('filters of connections and logs of large commands, as Valkey 9; hot keys, as Redis 8.6', () =>
+  unsharded('filters of connections and logs of large commands, as Valkey 9; hot keys, as Redis 8.6', () =>
     subject.converse(`
       > CLIENT SETNAME me
       +OK
@@ -424,5 +425,6 @@ export function laterVersions(subject: Subject): void {
       +OK
       > HOTKEYS NOSUCH
       -ERR unknown subcommand 'NOSUCH'. Try HOTKEYS HELP.
-    `))
+    `),
+  )
 }

@@ -3,6 +3,7 @@
  * Holdfast and on a real redis-server, which proves that their expectations are right.
  */
 import { test } from 'vitest'
+import { unsharded } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 export function pushes(subject: Subject): void {
@@ -64,7 +65,7 @@ export function pushes(subject: Subject): void {
       $""
     `))
 
-  test('RESP3: pushes, also in a transaction that is not answered', () =>
+  unsharded('RESP3: pushes, also in a transaction that is not answered', () =>
     subject.converse(`
       a> HELLO 3
       /.*/
@@ -107,7 +108,8 @@ export function pushes(subject: Subject): void {
       :0
       a> PING
       +PONG
-    `))
+    `),
+  )
 
   test('replies end and begin inside EXEC', () =>
     subject.converse(`
@@ -141,7 +143,7 @@ export function pushes(subject: Subject): void {
       +PONG
     `))
 
-  test('lines of MONITOR are replies', () =>
+  unsharded('lines of MONITOR are replies', () =>
     subject.converse(`
       a> CLIENT REPLY OFF
       a> MONITOR
@@ -155,7 +157,8 @@ export function pushes(subject: Subject): void {
       $seen
       a>
       /.*ECHO.*seen.*/
-    `))
+    `),
+  )
 
   test('commands that wait are not answered either', () =>
     subject.converse(`

@@ -3,6 +3,7 @@
  * which proves that their expectations are right.
  */
 import { test } from 'vitest'
+import { unsharded } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 export function severalClients(subject: Subject): void {
@@ -326,7 +327,7 @@ export function severalClients(subject: Subject): void {
     `),
   )
 
-  test('clients see and end each other', () =>
+  unsharded('clients see and end each other', () =>
     subject.converse(`
       a> CLIENT SETNAME first
       +OK
@@ -342,5 +343,6 @@ export function severalClients(subject: Subject): void {
       $second
       b> CLIENT NO-EVICT on
       +OK
-    `))
+    `),
+  )
 }

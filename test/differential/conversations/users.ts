@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { converse } from '../../support/conversation.ts'
+import { unsharded } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 const KEY = '/-NOPERM .*o permissions to access (a key|one of the keys used as arguments)/'
@@ -155,7 +156,7 @@ export function users(subject: Subject): void {
       *0
     `))
 
-  test('users are written into the configuration, and come back', async () => {
+  unsharded('users are written into the configuration, and come back', async () => {
     const rewritten = await subject.start({ config: 'user ann on >p ~a* +get (%R~b +@read)\n' })
     await converse(
       rewritten,
@@ -188,7 +189,7 @@ export function users(subject: Subject): void {
     )
   })
 
-  test('a file of users is loaded, changed and written', async () => {
+  unsharded('a file of users is loaded, changed and written', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'users-'))
     const file = join(directory, 'users.acl')
     writeFileSync(file, 'user default on >admin ~* &* +@all\nuser u on nopass ~* +@all\n')
