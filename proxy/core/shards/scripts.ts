@@ -23,6 +23,12 @@ export class Scripts {
   private readonly bySha = new Map<string, Script>()
   private bytes = 0
 
+  /** A server does not cache the script of an EVAL with a wrong number of keys. */
+  noteEval(args: Args): void {
+    const keys = args.integer(2)
+    if (keys >= 0 && keys <= args.argc - 3) this.note(args, 1)
+  }
+
   /** A client sends the source in argument i. */
   note(args: Args, i: number): void {
     if (args.len[i]! > BYTES_MAX / 8) return

@@ -107,7 +107,7 @@ export class Traffic {
     const { isLoggedIn, legs, shards } = this.talk
     if (!isLoggedIn) return
     if (name.startsWith('evalsha')) legs.supply(leg, args, 1)
-    else if (name.startsWith('eval')) shards.scripts.note(args, 1)
+    else if (name.startsWith('eval')) shards.scripts.noteEval(args)
   }
 
   /** In RESP2 a subscriber may send only a few commands, and PING has another reply. */

@@ -173,7 +173,7 @@ export class Transaction {
     this.bytes += args.extent()
     this.isDoomed ||= error !== null
     if (error !== null) return { entry, args, own: refusal(this.talk, error) }
-    if (entry?.name.match(/^eval(_ro)?$/)) this.talk.shards.scripts.note(args, 1)
+    if (entry?.name.match(/^eval(_ro)?$/)) this.talk.shards.scripts.noteEval(args)
     const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard)$/.test(entry.name)
     return { entry, args, own: isQueuedHere ? '+QUEUED\r\n' : null }
   }

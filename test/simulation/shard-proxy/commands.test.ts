@@ -245,6 +245,11 @@ test('replies are switched off at the proxy, and each write counts once through 
   expect(connect('AUTH reader x').ask('CLIENT REPLY OFF')).toMatch(/^-NOPERM/)
 })
 
+test('a malformed EVAL leaves its script unknown', () => {
+  const sha = createHash('sha1').update('return(7)').digest('hex')
+  expect(it.connect('EVAL return(7) 1').ask(`EVALSHA ${sha} 0`)).toMatch(/^-NOSCRIPT/)
+})
+
 test('a byte of a bad request does not end the line of its error', () => {
   const { connect, world } = it
   const client = connect()
