@@ -74,6 +74,11 @@ export class RespClient {
     this.send(Buffer.concat(requests.map(encodeRequest)))
   }
 
+  /** A host that has lost power has closed no connection, and says so only when it gets a byte. */
+  nudge(): void {
+    if (this.isOpen && this.unsentBytes === 0) this.send(Buffer.from('\r\n'))
+  }
+
   /** Closes the connection without an event. */
   destroy(): void {
     this.isClosed = true

@@ -232,7 +232,7 @@ export class SlotExport extends SlotOffer {
     } else if (this.link.pending === 0) {
       if (this.state === 'connecting') this.begin()
       else if (this.pausedAt < 0 && this.silentMs >= KEEPALIVE_MS) this.sendData('')
-    }
+    } else this.link.wait(elapsedMs)
   }
 
   private stopStream(): void {

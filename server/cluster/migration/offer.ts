@@ -97,7 +97,7 @@ export class SlotOffer extends Job {
     const { link, answer } = this
     this.isDue = true
     if (answer !== null) answer.ageMs += elapsedMs
-    if (link !== null && link.pending > 0 && (link.waitedMs += elapsedMs) > PATIENCE_MS) link.destroy()
+    if (link !== null && link.pending > 0 && link.wait(elapsedMs) > PATIENCE_MS) link.destroy()
   }
 
   protected override release(): boolean {

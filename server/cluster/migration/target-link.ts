@@ -11,15 +11,17 @@ export type Answered = (line: string, isError: boolean) => void
 /** Far more than an export's window of requests, whose replies are a few words. */
 const LIMITS: ClientLimits = { replyBytes: 64 * 1024, requests: 1024 }
 
+/** After so long without a reply, it finds out whether the target's host has restarted. */
+const NUDGE_MS = 200
+
 export class TargetLink {
   readonly node: ClusterNode
   /** Where the node was when it was dialled. */
   readonly ip: string
   isLost = false
-  /** For how long a reply has been due; the owner adds the time. */
-  waitedMs = 0
   /** A target without a password refuses AUTH; with any other, the next request fails too. */
   authRefusal = ''
+  private waitedMs = 0
   private readonly client: RespClient
   private readonly wake: () => void
 
@@ -55,6 +57,13 @@ export class TargetLink {
       answered(isError(reply) ? reply.error : String(reply), isError(reply))
       this.wake()
     })
+  }
+
+  /** Adds to the time for which a reply has been due, and returns that. */
+  wait(elapsedMs: number): number {
+    this.waitedMs += elapsedMs
+    if (this.waitedMs >= NUDGE_MS) this.client.nudge()
+    return this.waitedMs
   }
 
   destroy(): void {

@@ -17,6 +17,11 @@ const ofFounding = rowsIn(FOUNDERS)
 const ofShard = rowsIn('simulation/cluster-quorum/mends.test.ts')
 
 export const rules: Rule[] = [
+  ofShard('slots do not stay paused for a target that has lost power and is back', /'Lost the target'/, [
+    'server/cluster/migration/target-link.ts',
+    'if (this.waitedMs >= NUDGE_MS)',
+    'if (false)',
+  ]),
   ofSet(
     'a member with appendfsync always confirms nothing that a failed sync cuts off again',
     /only one file keeps: expected '\+OK'/,
