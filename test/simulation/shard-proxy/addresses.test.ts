@@ -1,0 +1,40 @@
+/* How the proxy finds the nodes of a cluster. */
+import { expect, test } from 'vitest'
+import { SlotMap } from '../../../proxy/core/shards/slot-map.ts'
+import { start } from './start.ts'
+
+const it = start()
+
+test('hearsay does not move a primary back to its former address', () => {
+  const { backend } = it.proxy.node
+  const [own, other] = [0, 1].map(shard =>
+    structuredClone(
+      backend.watches.sightings().find(({ view }) => view.id === backend.map.owners[shard].primaryId),
+    ),
+  )
+  const isFirst = ({ id }) => id === backend.map.owners[0].id
+  own.view.shards.find(isFirst).nodes[0].host = '10.0.9.9'
+  const map = new SlotMap(backend.host)
+  map.update([own, other])
+  map.update([other])
+  expect(map.owner(0).primary.host).toBe('10.0.9.9')
+})
+
+test('a node is found although its name takes five seconds to resolve', () => {
+  const { connect, proxy, scene, world } = it
+  const { network } = world
+  const dial = network.dial.bind(network)
+  network.names.set('slow', scene.servers[0].host)
+  network.dial = (life, name, port, events) => {
+    if (name !== 'slow') return dial(life, name, port, events)
+    let isWanted = true
+    life.after(5000, () => isWanted && dial(life, name, port, events))
+    return { destroy: () => (isWanted = false) }
+  }
+  proxy.kill()
+  proxy.config = 'shards slow'
+  proxy.boot()
+  world.run(5200)
+  expect(proxy.node.backend.isKnown).toBe(true)
+  expect(connect().ask('DBSIZE')).toBe(':0')
+})
