@@ -1,7 +1,7 @@
 /**
- * A *gathering* is an errand whose reply is made of the lists of several shards, as for MGET and KEYS. The proxy
- * holds all of them until the last has come, and learns their size only then. So gatherings take turns, and the
- * others wait before they have asked for anything.
+ * A *gathering* is an errand whose reply is made of the lists of several shards, as for MGET and KEYS. The
+ * proxy holds all of them until the last has come, and learns their size only then. So gatherings take turns,
+ * and the others wait before they have asked for anything.
  */
 import type { Budget } from '../budget.ts'
 

@@ -7,6 +7,7 @@ import { now } from '../clock.ts'
 
 const name = process.argv[2]!
 const urls = [process.env.REDIS_URL!, process.env.OTHER_URL!]
+const slowness = Number(process.env.SLOWNESS)
 const [counter, list] = [`{${name}}:count`, `{${name}}:list`]
 const SCRIPT = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])"
 /** One in 25 has the largest. */
@@ -32,7 +33,7 @@ async function produce(pauseMs: number, submit: (n: number) => Promise<unknown>)
   for (;;) {
     const [n, sent] = [++jobs, now()]
     await submit(n).then(count => note('accepted', n, count ?? '-', sent, now()), noteError)
-    await sleep(pauseMs * Number(process.env.SLOWNESS))
+    await sleep(pauseMs * slowness)
   }
 }
 
@@ -87,7 +88,9 @@ const applications: Record<string, () => Promise<unknown>> = {
   async BullMQ() {
     const { Queue, Worker } = await import('bullmq')
     const [own, other] = urls.map(url => ({ connection: { url }, prefix: '{jobs}' }))
-    new Worker(name, async job => note('ran', job.data.n), other).on('error', noteError)
+    // It closes its connection if a pop takes a second longer than this; 5 s is its default.
+    const drainDelay = 5 * slowness
+    new Worker(name, async job => note('ran', job.data.n), { ...other, drainDelay }).on('error', noteError)
     const queue = new Queue(name, own).on('error', noteError)
     await produce(50, async n => (await queue.add('job', { n }, { removeOnComplete: true })).id)
   },
