@@ -53,7 +53,7 @@ export class SharedState {
   private isUnsaved = false
   private isLoaded = false
   private wasReplica = false
-  /** A full sync has replaced the metadata, and the ledger may have changes that were undone. */
+  /** The ledger may have changes that were undone, as after a full sync. */
   private isSuperseded = false
 
   constructor(local: Local, scripting: Scripting, files: Files) {
@@ -124,6 +124,26 @@ export class SharedState {
   private noteRole(): void {
     const hasData = this.server.replicationLog.end > 0
     this.wasReplica ||= this.local.replication.linkUp() || (this.isReplica && hasData)
+  }
+
+  /** A crash can leave a replica's state file with a change that its log has lost. */
+  get mayBeAhead(): boolean {
+    if (!this.isLoaded || !this.isReplica || this.isSuperseded || this.unlogged.size === 0) return false
+    return this.unlogged.values().some(topic => this.isAhead(topic))
+  }
+
+  private isAhead(topic: Topic): boolean {
+    return (this.ledger.get(topic)?.stamp ?? '') > (this.stored(topic)?.stamp ?? '')
+  }
+
+  private stored(topic: Topic): Entry | null {
+    return parseEntry(topic, this.server.metadata.get(topic.kind, topic.name))
+  }
+
+  /** Takes the versions of this replica's primary. If they lack such a change, no stream will bring it. */
+  compareWith(versions: ReadonlyMap<string, string>): void {
+    if (!this.mayBeAhead) return
+    this.isSuperseded = this.ledger.newerThan(versions).some(entry => this.isAhead(entry))
   }
 
   /** A command has changed these, on a primary. */
@@ -209,7 +229,7 @@ export class SharedState {
   private heard(kind: SharedKind, names: ReadonlySet<string>, isWhole: boolean): void {
     const { ledger } = this
     const { metadata } = this.server
-    const stored = (topic: Topic): Entry | null => parseEntry(topic, metadata.get(topic.kind, topic.name))
+    const stored = (topic: Topic): Entry | null => this.stored(topic)
     const topics = [...names].filter(name => name !== PROMOTED).map(name => ({ kind, name }))
     const supersedes = isWhole && this.isReplica && this.isLoaded && ledger.all().length > 0
     this.isSuperseded ||= supersedes

@@ -14,6 +14,7 @@ import type { SharedUsers, UserFile } from '../../shared/command/context.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import { AntiEntropy } from '../catalog/anti-entropy.ts'
 import { afterForwarding, type Done, replyAfter } from '../catalog/forwarding.ts'
+import type { Versions } from '../catalog/stamped-map.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { directiveName, isShared } from '../config/shared-directives.ts'
 import type { ServerContext } from '../engine/context.ts'
@@ -28,6 +29,8 @@ import { enforceUsers, valueOfUser } from './in-force.ts'
 import { admitsAsNode, lockOut, provideNodeUser, warnOfFormerSecret } from './node-login.ts'
 import { codecOf, type Verb } from './protocol.ts'
 import { SharedState } from './shared-state.ts'
+
+const COMPARE_MS = 1000
 
 export interface SharingParts {
   readonly local: Local
@@ -44,6 +47,8 @@ export class Sharing implements SharedUsers {
   private readonly peers: Peers<Verb>
   private readonly shards: AntiEntropy<Entry>
   private hasWarnedOfScripts = false
+  /** Monotonic ms. */
+  private comparesAt = 0
 
   constructor({ local, scripting, cluster, files }: SharingParts, peers: Peers<Verb>) {
     const { server, replication } = local
@@ -69,6 +74,18 @@ export class Sharing implements SharedUsers {
   cron(): void {
     this.state.cron()
     this.shards.cron()
+    if (this.state.mayBeAhead && this.local.replication.linkUp()) this.compareWithPrimary()
+  }
+
+  private compareWithPrimary(): void {
+    const { local, peers, state } = this
+    if (local.now() < this.comparesAt) return
+    this.comparesAt = Number.POSITIVE_INFINITY
+    const { host, port } = local.replication.link
+    peers.ask<Versions>({ host, port }, 'INDEX', state.ledger.digest, answer => {
+      this.comparesAt = local.now() + COMPARE_MS
+      if ('value' in answer && answer.value !== true) state.compareWith(new Map(answer.value))
+    })
   }
 
   /** Takes undone changes out of the files, from which the next start would bring them back. */

@@ -164,6 +164,29 @@ test('a restart between a full sync and the first entry of its primary keeps no 
   expect([...knows([b], 'shop'), ...knows([b], 'undone')]).toEqual([true, false])
 })
 
+test.each([
+  ['lacks', false],
+  ['has', true],
+])(
+  'after a partial sync, a change that only the state file has kept counts as its primary %s it',
+  (_, has) => {
+    const { a, ask, b, c, promote, servers, world } = scene('appendfsync no')
+    ask(a, 'SET k 1')
+    const log = a.disk.file('appendonlydir/appendonly.aof.1.incr.aof')!
+    const before = log.content
+    for (const { host } of has ? [] : [b, c]) world.network.cut(a.host, host)
+    ask(a, 'ACL SETUSER late')
+    a.losePower()
+    log.content = log.synced = before
+    promote(b)
+    world.network.heal()
+    restart(world, a, config => `${config}replicaof ${b.host} 6379\n`)
+    expect(a.log.join()).toMatch(/overrule the configuration for: user late.*Successful partial/)
+    expect(knows(servers, 'late')).toEqual([has, has, has])
+    expect(a.log.join().includes('so they are undone')).toBe(!has)
+  },
+)
+
 test('a change waits for the quorum, and is undone if it has none', () => {
   const { trio, world, servers, a, b, ask } = scene('quorum-writes receipt')
   const clients = ['ACL SETUSER lost', 'CONFIG SET timeout 9', 'SCRIPT LOAD return'].map(line => ({
