@@ -171,6 +171,9 @@ test.each([
   'after a partial sync, a change that only the state file has kept counts as its primary %s it',
   (_, has) => {
     const { a, ask, b, c, promote, servers, world } = scene('appendfsync no')
+    // A first promotion is metadata, and the primary would repair that for a server that lacks it.
+    promote(b)
+    promote(a)
     ask(a, 'SET k 1')
     const log = a.disk.file('appendonlydir/appendonly.aof.1.incr.aof')!
     const before = log.content
