@@ -74,7 +74,12 @@ export class MovingCluster implements Deployment {
   async defect(): Promise<string | undefined> {
     if (this.failure !== undefined) throw this.failure
     const primary = await findPrimary(this)
-    return typeof primary === 'string' ? primary : undefined
+    if (typeof primary === 'string') return primary
+    // A server that has lost its disk is a follower for a moment before the sync set has it in its old place.
+    const infos = await Promise.all(this.servers.map(({ connection }) => connection.info()))
+    const isWhole = infos.some(info => info.quorum_members_online === '3')
+    const isKnown = infos.every(info => info.quorum_set_version === infos[0].quorum_set_version)
+    return isWhole && isKnown ? undefined : 'the sync set lacks a member'
   }
 
   handOver(): Promise<unknown> {
