@@ -47,6 +47,14 @@ export class Losses {
       if (length >= MAJORITY_MIN && !left.has(element)) this.elements.add(element)
   }
 
+  /** The loss is accepted at the source of a MIGRATE. If its copy of the list is back, that one counts. */
+  revived(list: string, source: Machine, others: readonly Machine[]): void {
+    const own = new Set(listAt(source.node, list))
+    if (own.size === 0) return
+    for (const element of others.flatMap(({ node }) => listAt(node, list)))
+      if (!own.has(element)) this.elements.add(element)
+  }
+
   /** `until`: when all servers had the data of the new leader. */
   loss(until: number): AcceptedLoss | null {
     return this.from === null ? null : { from: this.from, until, elements: this.elements }

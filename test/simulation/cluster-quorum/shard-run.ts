@@ -81,11 +81,20 @@ export class ShardRun extends Run<ShardPlan> {
     this.operator = new Operator(shards, this.grounds(), this.tally)
     shards.onRequest = (server, [, subcommand, id]) => {
       if (subcommand === 'REPLICATE') shards.rehome(server, String(id), this.operator.blank)
-      if (subcommand === 'ACCEPT-LOSS') this.damageAt(server).accepted()
+      if (subcommand === 'ACCEPT-LOSS') this.accepted(server)
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
     for (const server of shards.servers) this.supervise(server)
     this.audit([...this.lists, ...this.lists.map(largeListOf)], this.journal.operations)
+  }
+
+  private accepted(server: Machine): void {
+    const { losses, shards } = this
+    const { topology } = server.node.cluster!
+    this.damageAt(server).accepted()
+    const others = shards.servers.filter(each => shards.shardOf(each) !== shards.shardOf(server))
+    if (topology.owner(slotOf(KEY_LIST))?.shardId === topology.myself.shardId)
+      losses.revived(KEY_LIST, server, others)
   }
 
   protected damageOf(shard: number): Damage {
