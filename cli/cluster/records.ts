@@ -24,7 +24,7 @@ import type { Operation, Step } from '../operation/operation.ts'
 import { addressText } from '../tools/connect/address.ts'
 import { parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
-import { rehearsed, servingCluster, untilCluster } from './job.ts'
+import { inside, rehearsed, servingCluster, untilCluster } from './job.ts'
 import { hasSlots, idsOf, infoOf, isHeard, nodesText, placesOf, shardOf, shardWith } from './nodes.ts'
 import { hasQuorumWrites, lackOfLeader, refuseSmallShard } from './sync-sets.ts'
 
@@ -235,18 +235,29 @@ export function unlisting(
   return dropping(op, shards, shard => vacancies(shard, staying))
 }
 
-/** Before a node joins that shard: no other lists it, or an earlier node at its address. */
-export function unlistingElsewhere(
+/**
+ * Before a node joins that shard: no other lists it, or an earlier node at its address. An unlisted node of
+ * such a shard takes that one's place, or the shard would be a voter short.
+ */
+export async function unlistingElsewhere(
   op: Operation,
   { shards, nodes }: Cluster,
   node: ClusterNode,
   home: ClusterShard,
 ): Promise<Step[]> {
   const others = shards.filter(shard => shard !== home && shard.primary.id !== node.id && takesChanges(shard))
-  return dropping(op, others, shard => {
+  const goneIn = (shard: ClusterShard): Members => {
     const entry = entryFor(shard.record!.members, node)
     return entry && (hasId(node, entry) || vacancies(shard, nodes).includes(entry)) ? [entry] : []
+  }
+  const succession = others.flatMap(shard => {
+    const [entry] = goneIn(shard)
+    const heir = shard.replicas.find(each => isHeard(each) && !entryFor(shard.record!.members, each))
+    if (entry === undefined || heir === undefined || hasId(node, entry)) return []
+    const what = `Put ${heir.where} on the member record, in place of ${addressText(entry)}.`
+    return { what, take: () => list(inside(op), shard, heir, entry.role) }
   })
+  return [...succession, ...(await dropping(op, others, goneIn))]
 }
 
 /** For `fix`: a primary is a voter, and an unlisted node takes the place of one that has left the cluster. */

@@ -283,3 +283,20 @@ test('a newcomer that is promoted by force before it has any data does not count
   }
   await expect(useTool(it, op => addReplica(op, at(fresh), id))).rejects.toThrow('is not in the shard of')
 })
+
+test('when the address of a lost node joins another shard, an unlisted replica takes its place', async () => {
+  const scene = await new Scene('receipt').create()
+  const [[primary, kept, lost], [other]] = scene.groups
+  const heir = scene.start(scene.addServer())
+  const id = idOf(lost)
+  lost.kill()
+  for (const each of scene.servers)
+    if (each !== lost && each !== heir) scene.demand(each, `CLUSTER FORGET ${id}`)
+  scene.demand(heir, `CLUSTER MEET ${primary.host} ${PORT}`)
+  await scene.world.pass(2000)
+  scene.demand(heir, `CLUSTER REPLICATE ${idOf(primary)}`)
+  await scene.world.pass(1000)
+  scene.wipe(lost)
+  await useTool(scene, op => addReplica(op, at(lost), idOf(other)))
+  scene.expectVoters([primary, kept, heir])
+})
