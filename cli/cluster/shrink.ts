@@ -30,7 +30,7 @@ import { planEmptying } from './plan.ts'
 import { entryFor, unlisting } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
 import { lastResort } from './stops.ts'
-import { refuseSmallShard, untilSpared } from './sync-sets.ts'
+import { lackOfLeader, refuseSmallShard, untilSpared } from './sync-sets.ts'
 
 type Leaves = (node: ClusterNode) => boolean
 
@@ -76,28 +76,32 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
 
 /**
  * Only a shard knows whether the requests have run that were in flight when a proxy lost it. So one that has
- * given up its slots waits a while for the proxies that reach other nodes, but not its primary.
+ * given up its slots waits a while for a primary, and for the proxies that reach other nodes, but not that.
  */
 async function awaitProxies(op: Operation, leaves: Leaves): Promise<void> {
-  let hasWaited = false
+  let hasProxies = false
   const watching = async (nodes: readonly ClusterNode[]): Promise<HeardProxy[]> =>
     (await proxiesAt(op.connections, nodes)).filter(({ isWatching }) => isWatching)
   const look = async (): Promise<string | null> => {
     const { nodes, shards } = await op.cluster()
     const all = await watching(nodes)
-    for (const { primary } of shards.filter(shard => leaves(shard.primary) && answers(shard.primary))) {
+    hasProxies = all.length > 0
+    const living = shards.filter(({ primary, servers }) => leaves(primary) && servers.some(answers))
+    for (const { primary } of hasProxies ? living : []) {
+      const lack = isHeard(primary) ? lackOfLeader(primary) : `${primary.where} has no successor`
+      if (lack !== null) return lack
       const back = await watching([primary])
       const away = all.find(({ runId }) => !back.some(each => each.runId === runId))
-      hasWaited ||= away !== undefined
       if (away !== undefined) return `the proxy ${addressText(away)} does not reach ${primary.where}`
     }
     return null
   }
-  const gaveUp = (lack: string): string => `${lack} Its clients with requests in flight there may be closed.`
+  const gaveUp = (lack: string): string =>
+    `${lack} A proxy's clients with requests in flight there may be closed.`
   const failure = await attempt(op.until(look, { waitMs: PROXY_WAIT_MS, gaveUp }))
   refuseAborted(op.options.signal)
   if (failure instanceof Mistake) op.warn(failure.message)
-  else if (hasWaited) await sleep(SESSIONS_MS)
+  else if (hasProxies) await sleep(SESSIONS_MS)
   op.renew()
 }
 
