@@ -217,6 +217,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       deployment: hub.deploymentId || undefined,
       shard: hub.id,
       clientId: this.relay?.clientId ?? this.state.holdings.clientId,
+      isLoggedInElsewhere: this.relay?.isLoggedInElsewhere,
       tag: this.suspects.tag,
       secret,
       user,

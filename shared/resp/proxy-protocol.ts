@@ -34,6 +34,8 @@ export interface Attachment {
   readonly clientId: number
   /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */
   readonly names: Readonly<Record<string, readonly string[]>>
+  /** Another shard has this client logged in, so its password holds even if it has been removed since. */
+  readonly isLoggedInElsewhere?: boolean | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean

@@ -217,6 +217,10 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     })
   }
 
+  isLoggedInBeside(leg: Leg): boolean {
+    return this.state.hasLogin && this.legs.all().some(each => each !== leg && each.isReady)
+  }
+
   stopped(leg: Leg): void {
     this.legs.stopped.add(leg)
   }
@@ -243,13 +247,22 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
       const isGone = !shards.map.shards.has(leg.shard.id)
       if (isGone && leg.calls.length > 0)
         return this.close({ reason: 'unknown-outcome', trouble: 'a shard has left the cluster' })
-      if (isGone || (leg.shard.slots.length === 0 && haveSlotsMoved && !this.isBusy)) legs.drop(leg)
+      if (isGone) legs.drop(leg)
+      else if (leg.shard.slots.length === 0 && haveSlotsMoved && !this.isBusy) this.retire(leg)
     }
     if (haveSlotsMoved && state.isTracking && !this.isClosed) {
       for (const shard of shards.map.owners) legs.at(shard)
       this.invalidate()
     }
     if (this.isBusy || this.input.hasMore || state.isTracking) this.flushSoon()
+  }
+
+  /** Its shard has no slots left. If it alone has the login, another has to get that first. */
+  private retire(leg: Leg): void {
+    const { legs, shards, state } = this
+    const isHeir = (each: Leg): boolean => each.isReady && each.shard.slots.length > 0
+    if (state.hasLogin && !legs.main.values().some(isHeir)) legs.at(shards.anyShard())
+    else legs.drop(leg)
   }
 
   /** Every second. */

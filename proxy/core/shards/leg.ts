@@ -20,6 +20,8 @@ export interface LegEvents {
   left(leg: Leg, ending: Ending): void
   /** Whether it has to stop reading from its server. */
   isFull(leg: Leg): boolean
+  /** Whether the shard of another leg has the client logged in now. */
+  isLoggedInBeside(leg: Leg): boolean
   stopped(leg: Leg): void
   flushSoon(): void
 }
@@ -102,6 +104,10 @@ export class Leg implements Peer, Relay {
     if (this.isClosed) return
     this.isClosed = true
     this.events.left(this, ending)
+  }
+
+  get isLoggedInElsewhere(): boolean {
+    return this.events.isLoggedInBeside(this)
   }
 
   get isFull(): boolean {

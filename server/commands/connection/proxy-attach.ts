@@ -150,7 +150,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)
   const link = new ProxyLink(links, client, id, wish, isLocal(client) && !wish.isRemote)
   if (wish.attempt > 1) link.refusals = new Refusals(queue => node.scripting.lacksScript(queue))
-  link.isBelieved = introduce(ctx, wish)
+  introduce(ctx, wish, link)
   // It is older than the first password, so the proxy has no AUTH to repeat.
   if (client.has(clientState.unauthenticated) && link.keepsLogin('default', ''))
     logIn(client, ctx.host.users.default)
@@ -245,19 +245,21 @@ function mayRepeat({ flags, name, subcommands }: CommandEntry, isKnown: boolean)
   return !UNLOGGED_EFFECT.test(name) && (isKnown || (flags & MAY_LOG) === 0)
 }
 
-/** Makes the connection the client's, without any login of the proxy. False if that is not believed. */
-function introduce(ctx: NodeContext, { user, password, addr, names }: Attachment): boolean {
+/** Makes the connection the client's, without any login of the proxy, and notes how far that is believed. */
+function introduce(ctx: NodeContext, wish: Attachment, link: ProxyLink): void {
+  const { user, password, addr, names } = wish
   const { client, host, now, server } = ctx
   if (user !== '' || password !== '') logInBy(ctx, Args.of('PROXY', password), user || 'default', 1)
   const isBelieved = mayRun(ctx, 'proxy')
-  // To vouch for a certificate is to log in as anybody.
+  // To vouch for a certificate or a login is to log in as anybody.
   const mayVouch = isBelieved && mayRun(ctx, 'acl|setuser')
   client.everAuthenticated = false
   logOut(client, host.users)
   if (isBelieved && /^[\d[/][!-~]{0,200}:\d+$/.test(addr)) client.addr = addr
   const field = server.store.text('tls-auth-clients-user')
   if (mayVouch && field !== 'off') logInByCertificate(client, host.users, names[field] ?? [], now)
-  return isBelieved
+  link.isBelieved = isBelieved
+  link.isVouchedFor = mayVouch && wish.isLoggedInElsewhere === true
 }
 
 function mayRun({ client, host }: NodeContext, name: string): boolean {

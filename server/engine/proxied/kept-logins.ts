@@ -43,6 +43,12 @@ export class KeptLogins {
     return entry !== undefined && !!host.users.get(user)?.enabled && entry === entryFor(secret, user, proof)
   }
 
+  /** For a session that has no entry here, because it has logged in at another shard. It gets one. */
+  admitsOnTrust(user: string): boolean {
+    this.reviewedUsers = null
+    return !!this.server.host.users.get(user)?.enabled
+  }
+
   /** Both are by the IDs of sessions. */
   cron(open: ReadonlyMap<string, OpenSession>, killed: ReadonlySet<string>): void {
     const { confirmation, host, keyspace, metadata } = this.server

@@ -42,6 +42,8 @@ export class ProxyLink implements ProxiedClient {
   readonly isRouted: boolean
   expectedSlots = ''
   isBelieved = false
+  /** By a proxy that may log in as anybody: see `isLoggedInElsewhere`. */
+  isVouchedFor = false
   sentAt = 0
   private nextSentAt = 0
   /** Set for a session that has had another connection. */
@@ -99,7 +101,11 @@ export class ProxyLink implements ProxiedClient {
   }
 
   keepsLogin(user: string, proof: string): boolean {
-    return !this.isStarted && this.links.keptLogins.admits(this.id, this.secret, user, proof)
+    const { keptLogins } = this.links
+    if (this.isStarted) return false
+    // Without a proof, the client has given no password anywhere.
+    if (this.isVouchedFor && proof !== '') return keptLogins.admitsOnTrust(user)
+    return keptLogins.admits(this.id, this.secret, user, proof)
   }
 
   get heldBytes(): number {
