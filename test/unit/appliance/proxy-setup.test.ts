@@ -27,7 +27,7 @@ test.each([
   [16_379, 'port 26379 belongs to sentinel-1'],
   [60_000, 'port 70000 is above 62535'],
 ])('with --port %i the appliance starts without it', async (port, why) => {
-  expect(await chooseProxyPort(undefined, planOf({ port }), 'holdfast')).toContain(
+  expect((await chooseProxyPort(undefined, planOf({ port }), 'holdfast')).lack).toContain(
     `no proxy, because its ${why}`,
   )
 })
@@ -38,7 +38,9 @@ test('a taken port is refused only if it is asked for', async () => {
   const [{ port }, plan] = [holder.address(), planOf()]
   await expect(chooseProxyPort(`${port}`, plan, 'holdfast')).rejects.toThrow(`Nothing was started`)
   writeProxyConfig(plan, port)
-  expect(await chooseProxyPort(undefined, plan, 'holdfast')).toContain(`no proxy, because its port ${port}`)
+  expect((await chooseProxyPort(undefined, plan, 'holdfast')).lack).toContain(
+    `no proxy, because its port ${port}`,
+  )
 })
 
 test('a directory keeps the wish for no proxy', async () => {
@@ -46,17 +48,20 @@ test('a directory keeps the wish for no proxy', async () => {
   writeProxyConfig(plan, 7000)
   expect(proxyUrl(plan)).toBe('redis://127.0.0.1:7000')
   writeProxyConfig(plan, 0)
-  expect([proxyUrl(plan), await chooseProxyPort(undefined, plan, 'holdfast')]).toEqual([undefined, 0])
+  expect([proxyUrl(plan), await chooseProxyPort(undefined, plan, 'holdfast')]).toEqual([
+    undefined,
+    { port: 0 },
+  ])
 })
 
 test('a cluster that has run without one gets it only on request, and then keeps it', async () => {
   const cluster = planOf({ shards: 3, port: 60_000 })
   const choose = (given?: string) => chooseProxyPort(given, cluster, 'holdfast')
-  expect(await choose()).toContain('port 69999 is above')
+  expect((await choose()).lack).toContain('port 69999 is above')
   writeFirstConfigs(cluster)
-  expect(await choose()).toBe(0)
+  expect(await choose()).toEqual({ port: 0 })
   writeProxyConfig(cluster, 60_001)
-  expect(await choose()).toContain('port 60001 belongs to node-2')
+  expect((await choose()).lack).toContain('port 60001 belongs to node-2')
 })
 
 test("the proxy's directives need the proxy of a cluster, and values that it takes", () => {
