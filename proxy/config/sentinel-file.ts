@@ -1,7 +1,7 @@
 /*
  * `logins-from`: the proxy logs in as a sentinel on its machine does, and finds the sentinels that this one
  * knows. A copy would be wrong after `holdfast rotate-password` or a change of hosts, while a sentinel saves
- * both in its file. Before a cluster, the file is that of a node, and gives only its login to the others.
+ * both in its file. Before a cluster, the file is that of a node, with its login to the others and its address.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { ConfigLine } from '../../shared/config/parse.ts'
@@ -16,6 +16,8 @@ export interface Logins {
   readonly sentinel: Login
   /** That sentinel and its peers, if it has a `deployment-id`. */
   readonly sentinels?: readonly Address[]
+  /** The nodes that these files belong to, if they announce their hosts. */
+  readonly nodes?: readonly Address[]
   readonly partner?: Partner | undefined
 }
 
@@ -33,8 +35,12 @@ export function readSentinelFile(lines: Iterable<ConfigLine>, name: string, uses
     if (topic === 'known-sentinel') sentinels.push({ host: args[1] ?? '', port: Number(args[2]) })
   }
   const value = (topic: string): string => values.get(topic) ?? ''
-  if (lowerCase(value('cluster-enabled')) === 'yes')
-    return { server: [value('masteruser'), value('masterauth')], sentinel: ['', ''] }
+  if (lowerCase(value('cluster-enabled')) === 'yes') {
+    const host = value('cluster-announce-hostname') || value('cluster-announce-ip')
+    const node = { host, port: Number(value(usesTls ? 'tls-port' : 'port') || (usesTls ? 0 : 6379)) }
+    const nodes = host !== '' && hasPort(node) ? [node] : []
+    return { server: [value('masteruser'), value('masterauth')], sentinel: ['', ''], nodes }
+  }
   const port = Number(value('announce-port')) || Number(value(usesTls ? 'tls-port' : 'port') || 26379)
   sentinels.push({ host: value('announce-ip') || '127.0.0.1', port })
   const sites = readSiteRecord(values.get('known-site'))
@@ -42,7 +48,10 @@ export function readSentinelFile(lines: Iterable<ConfigLine>, name: string, uses
     partner: sites === null ? undefined : partnerOf(sites, value('deployment-id')),
     server: [value('auth-user'), value('auth-pass')],
     sentinel: [value('sentinel-user'), value('sentinel-pass') || value('requirepass')],
-    sentinels:
-      value('deployment-id') === '' ? [] : sentinels.filter(each => each.port > 0 && each.port < 65_536),
+    sentinels: value('deployment-id') === '' ? [] : sentinels.filter(hasPort),
   }
+}
+
+function hasPort({ port }: Address): boolean {
+  return port > 0 && port < 65_536
 }

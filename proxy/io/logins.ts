@@ -5,7 +5,7 @@ import { readConfig } from '../../shared/config/parse.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { configFiles } from '../../shared/io/disk/config-files.ts'
-import { hasShards } from '../config/directives.ts'
+import { type Address, hasShards } from '../config/directives.ts'
 import { type Logins, readSentinelFile } from '../config/sentinel-file.ts'
 
 const FRESH_MS = 1000
@@ -13,11 +13,20 @@ const FRESH_MS = 1000
 /** @throws if the file of `logins-from` cannot be read now; later, the last logins stay */
 export function watchLogins(store: ConfigStore): () => Logins {
   const path = store.text('logins-from')
-  const read = (): Logins => {
-    const file = hasShards(store) ? latestOf(path) : path
+  const readFile = (file: string): Logins => {
     const lines = readConfig({ file, stdin: null, options: null }, configFiles)
     return readSentinelFile(lines, store.text('primary-name'), store.bool('tls-replication'))
   }
+  const nodesIn = (file: string): readonly Address[] => {
+    try {
+      return readFile(file).nodes ?? []
+    } catch {
+      return []
+    }
+  }
+  // They are needed only to find the cluster at the start.
+  const nodes = hasShards(store) && path !== '' ? configFiles.glob(path).flatMap(nodesIn) : []
+  const read = (): Logins => (hasShards(store) ? { ...readFile(latestOf(path)), nodes } : readFile(path))
   let logins: Logins = path === '' ? givenLogins(store) : read()
   let readAt = performance.now()
   return () => {

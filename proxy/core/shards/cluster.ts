@@ -115,7 +115,8 @@ export class Cluster implements Backend, Shards {
 
   tick(now: number, holdMs: number, isReview: boolean): void {
     const { map, watches } = this
-    if (this.view === null) watches.follow(this.seeds)
+    // All the nodes of `shards` may have been replaced since it was written.
+    if (this.view === null) watches.follow([...this.seeds, ...(this.host.ports.logins().nodes ?? [])])
     watches.tick(!this.isKnown || map.owners.some(({ parked }) => parked.size > 0))
     for (const shard of map.shards.values()) {
       if (!shard.isDown || this.connected === 0) shard.upAt = now

@@ -38,3 +38,14 @@ test('a node is found although its name takes five seconds to resolve', () => {
   expect(proxy.node.backend.isKnown).toBe(true)
   expect(connect().ask('DBSIZE')).toBe(':0')
 })
+
+test('a proxy whose first nodes are gone finds the cluster through the file of a node beside it', () => {
+  const { connect, proxy, scene, world } = it
+  proxy.kill()
+  proxy.config = 'shards 10.0.9.9\nlogins-from redis-*.conf'
+  proxy.neighbour = { file: `cluster-enabled yes\ncluster-announce-ip ${scene.servers[4].host}\n` }
+  proxy.boot()
+  world.run(500)
+  expect(proxy.node.backend.isKnown).toBe(true)
+  expect(connect().ask('DBSIZE')).toBe(':0')
+})
