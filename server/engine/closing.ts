@@ -1,6 +1,7 @@
 /** Closes connections for bad input or full buffers, and forgets those that have closed. */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { WATCH_BYTES_MAX } from '../../shared/resp/proxy-shards.ts'
 import type { Backpressure } from './buffers/backpressure.ts'
 import type { ClientEviction } from './buffers/client-eviction.ts'
 import type { ServerContext } from './context.ts'
@@ -81,7 +82,7 @@ export class Closing {
     const { server } = this.engine
     const { settings, stats, logger } = server
     const cls = client.class()
-    if (cls === 'master') return
+    if (cls === 'master' || (client.has(clientState.watchesShards) && pending < WATCH_BYTES_MAX)) return
     const limit =
       cls === 'normal'
         ? settings.normalLimit

@@ -52,6 +52,8 @@ export const clientState = {
   asked: 33554432,
   /** It comes through `holdfast proxy`, and has a `link`. */
   proxied: 67108864,
+  /** A proxy learns the commands and the shards on it. */
+  watchesShards: 134217728,
 } as const
 
 /** Bits of `Client.pausedFor`: why its connection is not read. */

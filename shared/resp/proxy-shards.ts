@@ -2,6 +2,9 @@
 import { printable } from '../bytes/printable.ts'
 import { count, flag, listOf, pairsOf, parsed, port, record, word } from '../replication/schema.ts'
 
+/** A proxy takes replies of this size, and a node holds as much for it, whatever limits its clients have. */
+export const WATCH_BYTES_MAX: number = 4 << 20
+
 /** The first and last slot of each run, in ascending order. PROXY SLOTS takes them as `String(ranges)`. */
 export type Ranges = readonly (readonly [first: number, last: number])[]
 

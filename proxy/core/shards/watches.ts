@@ -6,7 +6,7 @@ import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
 import { RespClient } from '../../../shared/resp/client.ts'
-import { type ClusterView, readClusterView } from '../../../shared/resp/proxy-shards.ts'
+import { type ClusterView, readClusterView, WATCH_BYTES_MAX } from '../../../shared/resp/proxy-shards.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import { authRequest } from '../../../shared/resp/request.ts'
 import type { Address } from '../../config/directives.ts'
@@ -14,7 +14,7 @@ import { isSame } from '../membership.ts'
 import type { ProxyPorts } from '../ports.ts'
 import type { Routes } from './routes.ts'
 
-const LIMITS = { replyBytes: 4 << 20, requests: 8 }
+const LIMITS = { replyBytes: WATCH_BYTES_MAX, requests: 8 }
 const ASK_MS = 1000
 /** After this long without an answer a node's view no longer counts, and it is dialled again. */
 const SILENCE_MS = 3000

@@ -1,4 +1,5 @@
 /** What a proxy asks the nodes of a cluster (docs/internals/shards.md). */
+import { clientState } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -11,6 +12,7 @@ export const SHARD_VERBS: readonly string[] = ['SHARDS', 'ROUTES', 'LIST']
 export function answerAboutShards({ client, commands, node, reply }: NodeContext, args: Args): void {
   const views = node.proxyViews
   if (views === null) return reply.error('ERR This instance has cluster support disabled')
+  if (!args.is(1, 'LIST')) client.set(clientState.watchesShards | clientState.noEvict)
   if (args.is(1, 'SHARDS'))
     return reply.bulkText(views.ask(client, args.argc > 2 ? args.text(2, DETAILS_MAX) : ''))
   if (args.is(1, 'ROUTES'))
