@@ -2,7 +2,6 @@
  * INFO cluster, and the metrics of a cluster node: the fields of CLUSTER INFO under the names of the common
  * Redis exporter, and what only the node itself knows. Without cluster mode they have no samples.
  */
-import { distinctProxies, ofShardProxies } from '../../shared/health/shard-proxies.ts'
 import {
   counter,
   field,
@@ -127,12 +126,9 @@ const PROXY_CODES = [
 /** The nodes observe the proxies as sentinels do, so the same alerts hold. */
 const proxyConditions = rows<Subject, [code: string, holds: boolean]>({
   read(subject) {
-    const heard = subject.context.node.proxyViews?.roll.list()
-    if (heard === undefined) return []
-    const found = [
-      ...ofShardProxies(distinctProxies(heard), ofTopology(({ isUp }) => isUp)(subject) === true),
-    ]
-    return PROXY_CODES.map(code => [code, found.some(each => each.code === code)])
+    const isUp = ofTopology(topology => topology.isUp)(subject) === true
+    const found = subject.context.node.proxyViews?.roll.conditions(isUp)
+    return found === undefined ? [] : PROXY_CODES.map(code => [code, found.includes(code)])
   },
   labels: ([code]) => ({ code }),
   metrics: [

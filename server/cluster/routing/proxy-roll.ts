@@ -4,6 +4,7 @@
  */
 import { admitsProof, CERTIFICATE, proofOf } from '../../../shared/acl/log-in.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
+import { distinctProxies, ofShardProxies } from '../../../shared/health/shard-proxies.ts'
 import {
   type HeardProxy,
   type ProxyLogin,
@@ -57,6 +58,11 @@ export class ProxyRoll {
       ageMs: Math.floor(this.now - entry.at),
       login: this.loginOf(entry.client),
     }))
+  }
+
+  /** The codes of what is wrong with them. */
+  conditions(takesWrites: boolean): string[] {
+    return [...ofShardProxies(distinctProxies(this.list()), takesWrites)].map(({ code }) => code)
   }
 
   private get now(): number {
