@@ -6,7 +6,7 @@ keepFinds([
     'keys that an accepted loss brings back to the source of a migration are not left there',
     'I have keys for 1 slots of other nodes',
     {
-      seed: 112,
+      seed: 106,
       setup: {
         shards: 3,
         servers: 9,
@@ -149,7 +149,7 @@ keepFinds([
     'two candidates do not split the votes again and again',
     'standing for election in epoch 4',
     {
-      seed: 700285,
+      seed: 700337,
       setup: {
         shards: 3,
         servers: 9,
