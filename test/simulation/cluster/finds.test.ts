@@ -40,7 +40,7 @@ keepFinds([
     'goes on',
     {
       cluster: true,
-      seed: 3115,
+      seed: 3141,
       setup: {
         shards: 2,
         servers: 5,
@@ -338,7 +338,7 @@ keepFinds([
     'TRYAGAIN',
     {
       cluster: true,
-      seed: 108480,
+      seed: 108529,
       setup: { shards: 3, servers: 4, nodeTimeoutMs: 600, hasNames: true, directives: [] },
       faults: [
         { atMs: 0, kind: 'moved keys', ms: 5, dice: 901 },
