@@ -45,6 +45,8 @@ class Slot {
   /** The last times since the horizon at which one had all its keys, and was giving them away; or 0. */
   wholeMs = 0
   migratingMs = 0
+  /** A snapshot has the claim of an earlier mark, so keys may have left before it. Only a mark is proof. */
+  wasMarkedWhole = false
   isWritten = false
   copies: Map<string, Copy> | null = null
   readonly arrivals: Arrival[] = []
@@ -92,9 +94,9 @@ export class SlotMerge {
     return this.where(slot => !slot.isCovered)
   }
 
-  /** No shard has had all their keys between the horizon and its point. */
+  /** No shard has surely had all their keys between the horizon and its point. */
   get unseen(): number[] {
-    return this.where(slot => slot.wholeMs === 0 && !slot.states.has('unassigned'))
+    return this.where(slot => !slot.wasMarkedWhole && !slot.states.has('unassigned'))
   }
 
   /** Their keys may be as old as the horizon. */
@@ -137,6 +139,7 @@ export class ShardPart implements Witness {
   private readonly heldMs = new Float64Array(SLOT_COUNT)
   /** Since the last mark; null before the horizon. */
   private deleted: Copy[] | null = null
+  private isAtSnapshot = true
 
   constructor(merge: SlotMerge, server: Server, isCurrent: boolean) {
     const { metadata } = server
@@ -151,7 +154,8 @@ export class ShardPart implements Witness {
   }
 
   interval(fromMs: number, untilMs: number): void {
-    if (untilMs >= this.merge.horizonMs) this.atMark(fromMs)
+    if (untilMs >= this.merge.horizonMs) this.atMark(fromMs, this.isAtSnapshot)
+    this.isAtSnapshot = false
   }
 
   deletion(args: Args): void {
@@ -189,7 +193,7 @@ export class ShardPart implements Witness {
   }
 
   /** In a slot that is still the shard's own, a deletion was meant. */
-  private atMark(timeMs: number): void {
+  private atMark(timeMs: number, isAtSnapshot = false): void {
     const { claim, merge } = this
     for (const copy of this.deleted ?? [])
       if (claim[copy.slot] !== 'owned') merge.slots[copy.slot]!.keep(copy)
@@ -200,6 +204,7 @@ export class ShardPart implements Witness {
       const slot = merge.slots[index]!
       this.heldMs[index] = timeMs
       if (state === 'owned') slot.wholeMs = Math.max(slot.wholeMs, timeMs)
+      slot.wasMarkedWhole ||= state === 'owned' && !isAtSnapshot
       if (state === 'migrating') slot.migratingMs = Math.max(slot.migratingMs, timeMs)
     }
   }
