@@ -1,7 +1,7 @@
 /*
  * `logins-from`: the proxy logs in as a sentinel on its machine does, and finds the sentinels that this one
  * knows. A copy would be wrong after `holdfast rotate-password` or a change of hosts, while a sentinel saves
- * both in its file. Before a cluster, the file is that of a node, with its login to the others and its address.
+ * both in its file. Before a cluster, the file is that of a node, and gives its login and its address.
  */
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import type { ConfigLine } from '../../shared/config/parse.ts'
