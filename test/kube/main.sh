@@ -13,7 +13,7 @@ if ! cluster run true 2>/dev/null; then
   echo "Starting Kubernetes in $dir; the first time, its packages take some minutes"
   cluster up 3
 fi
-released=$(test/released/build-last.sh 44e9611d)
+released=$(test/released/build-last.sh)
 rm -rf "$dir/released"
 cp -r "$released" "$dir/released"
 cluster image "$dir/released/dist" released

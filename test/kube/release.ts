@@ -57,17 +57,21 @@ export class Release {
    */
   async install(...flags: string[]): Promise<string> {
     const notes = await this.apply('install', ...flags)
+    await this.readBinding()
+    return notes
+  }
+
+  async readBinding(): Promise<void> {
     const { data } = await get(`/api/v1/namespaces/${this.namespace}/secrets/holdfast-binding`)
     this.password = atob(data.password)
     this.url = atob(data.uri)
-    if (!data.caData) return notes
+    if (!data.caData) return
     const name = this.values['tls.existingSecret']
     const own = name && (await get(`/api/v1/namespaces/${this.namespace}/secrets/${name}`)).data
     this.tls = {
       ca: atob(data.caData),
       ...(own && { cert: atob(own['tls.crt']), key: atob(own['tls.key']) }),
     }
-    return notes
   }
 
   async upgrade(changed: Values = {}, ...flags: string[]): Promise<void> {
@@ -200,7 +204,7 @@ export class Release {
     const isWell = (info: Record<string, string>): boolean =>
       info.role === 'master'
         ? Number(info.connected_slaves) === size - 1 &&
-          (this.version === 'released' || isRecorded(info)) &&
+          isRecorded(info) &&
           (!hasQuorumWrites ||
             `${info.quorum_state} ${info.quorum_members} ${info.quorum_members_online}` ===
               `leader ${size} ${size}`)

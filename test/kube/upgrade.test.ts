@@ -4,13 +4,13 @@ import { Applications } from './applications.ts'
 import { countDuring } from './counter.ts'
 import { useRelease } from './release.ts'
 
-const receipt = { 'server.quorumWrites': 'receipt' }
+const plain = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
 
 // The upgrade does not repeat the values in the third column.
 describe.each([
-  ['defaults', {}, {}, { quorumWrites: 'no', proxies: 0 }],
-  ['sentinels', {}, { ...receipt, 'proxy.enabled': true }, { quorumWrites: 'receipt', proxies: 2 }],
-  ['cluster', { 'cluster.enabled': true }, receipt, { quorumWrites: 'receipt', proxies: 0 }],
+  ['defaults', {}, {}, { quorumWrites: 'receipt', proxies: 2 }],
+  ['asynchronous', {}, plain, { quorumWrites: 'no', proxies: 0 }],
+  ['cluster', { 'cluster.enabled': true }, {}, { quorumWrites: 'receipt', proxies: 0 }],
 ])('%s', (name, values, once, modes) => {
   const release = useRelease(`upgrade-${name}`, { ...values, ...once })
   const applications = new Applications(release)
@@ -41,6 +41,17 @@ describe.each([
     await release.upgrade()
     expect(await pods()).toEqual(before)
   })
+
+  if (release.isCluster)
+    test('it gets a URL when it asks, which holds through a failover', async () => {
+      await applications.through('proxies added', 'planned', () => release.upgrade({ 'proxy.enabled': true }))
+      await release.readBinding()
+      const { name } = (await release.settled())[0]!
+      // This hash tag is in the first shard.
+      const met = await countDuring(release, '{b}asked', () => release.kubectl(`delete pod ${name}`))
+      expect(met).toEqual({ wrong: [], closed: 0 })
+      await release.helm('test')
+    })
 
   test('it rolls back', async () => {
     release.version = 'released'
