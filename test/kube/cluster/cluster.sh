@@ -105,7 +105,7 @@ case $verb in
   join) run ip link set "cable-${1:?a node}" master lan ;;
   control-plane | node)
     [ $$ = 1 ] || fail "$verb is started by up"
-    "${verb/-/_}" "$@"
+    "as_${verb/-/_}" "$@"
     ;;
   *) fail "unknown verb '$verb'" ;;
 esac

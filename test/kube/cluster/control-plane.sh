@@ -42,7 +42,7 @@ END
   done
 }
 
-control_plane() {
+as_control_plane() {
   local nodes=$1 n
   cd "$state"
   mount -t tmpfs tmpfs /run

@@ -55,7 +55,7 @@ END
   start "proxy-$2" kube-proxy --config proxy.yaml --hostname-override "$1"
 }
 
-node() {
+as_node() {
   local n=$1 nodes=$2 home=$state/node-$1 other
   mkdir -p "$home"/{lib,log,cni}
   cd "$home"
