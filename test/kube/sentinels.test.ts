@@ -36,17 +36,26 @@ test('helm test passes right after helm install, and no pod has complained', asy
   ).toEqual([])
 })
 
-test('a pod may read endpoints, a server may label servers and mark the founding, and nothing else is allowed', async () => {
+test('a pod may read endpoints; only a server may also label and replace pods, and mark the founding', async () => {
   const rightsOf = async (account: string) => {
     const table = await release.kubectl(
       `auth can-i --list --as=system:serviceaccount:${namespace}:${account}`,
     )
     const rows = table.split('\n').filter(row => /^[a-z]/.test(row) && !row.startsWith('selfsubject'))
-    return [...new Set(rows.map(row => row.replace(/ .* \[(?=[a-z ]+\]$)/, ' [')))].sort()
+    const byResource = Map.groupBy(rows, row => row.split(' ')[0])
+    const verbsIn = (row: string) => /\[([a-z ]+)\]$/.exec(row)![1]!.split(' ')
+    return [...byResource]
+      .map(([name, all]) => `${name}: ${[...new Set(all.flatMap(verbsIn))].sort()}`)
+      .sort()
   }
-  const reads = 'endpointslices.discovery.k8s.io [list watch]'
+  const reads = 'endpointslices.discovery.k8s.io: list,watch'
   expect(await rightsOf('holdfast-sentinel')).toEqual([reads])
-  expect(await rightsOf('holdfast')).toEqual(['configmaps [list watch patch]', reads, 'pods [patch]'])
+  expect(await rightsOf('holdfast')).toEqual([
+    'configmaps: list,patch,watch',
+    reads,
+    'pods: delete,get,patch',
+    'statefulsets.apps: get',
+  ])
 })
 
 test('a planned failover', async () => {
