@@ -13,7 +13,7 @@ export function parseInfo(text: string): Fields {
 }
 
 /** The value of a line of INFO such as `keys=1,expires=0`. */
-function parseParts(value: string): Fields {
+export function parseParts(value: string): Fields {
   return Object.fromEntries([...value.matchAll(/([^,=]+)=([^,]*)/g)].map(([, name, part]) => [name, part]))
 }
 

@@ -3,11 +3,12 @@
  * to answer. Redis, Valkey and earlier releases report none, so theirs are derived from their other fields.
  */
 import { lowerCase } from '../bytes/ascii.ts'
+import { numbered } from '../replication/numbered-fields.ts'
 import { backupFindings } from './backups.ts'
 import { certificateFindings, EXPIRED } from './certificates.ts'
 import { type Finding, severityOf } from './checkup.ts'
 import { CONDITIONS, type Code, rowOf } from './conditions.ts'
-import { type Fields, linesOf } from './fields.ts'
+import { type Fields, linesOf, parseParts } from './fields.ts'
 import type { Heard } from './observation.ts'
 import { type Problem, type Problems, problem, remedyOf, stopsWrites } from './verdict.ts'
 import { size } from './words.ts'
@@ -58,7 +59,7 @@ export function reports(info: Fields, code: Code): boolean {
 }
 
 function reportedIn(info: Fields): Fields[] {
-  return linesOf(info, /^health_(?:condition|note)(\d+)$/).map(([, parts]) => parts)
+  return numbered(info, 'health_condition', 'health_note').map(parseParts)
 }
 
 /** @param isPrimary whether clients write to it */
