@@ -1,9 +1,8 @@
 /** What a client has set on its connection, as far as the replies show, and how to set it on another. */
-import { upperCase } from '../../shared/bytes/ascii.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import { Holdings } from './holdings.ts'
-import type { Notable } from './notable.ts'
+import { keywordOf, type Notable } from './notable.ts'
 
 /** The most that is kept of a client's scripts; the oldest go first. */
 const SCRIPTS_MAX = 256
@@ -54,7 +53,7 @@ export class ClientState {
   /** Tracking with REDIRECT rests on the ID of a connection, which another server does not know. */
   get isMovable(): boolean {
     if (this.isBound || this.subscriptions.get('SUBSCRIBE')?.has('__redis__:invalidate')) return false
-    return ![...this.tracking.values()].flat().some(word => /^redirect$/i.test(word))
+    return ![...this.tracking.values()].flat().some(word => keywordOf(word) === 'REDIRECT')
   }
 
   /** The requests that restore it after that many of the client's; each has one reply. */
@@ -136,7 +135,7 @@ export class ClientState {
   private hello(words: readonly string[]): void {
     if (words.length > 1) this.isResp3 = words[1] === '3'
     for (let i = 2; i < words.length; i++) {
-      if (upperCase(words[i]!) === 'AUTH') this.login = ['AUTH', words[++i]!, words[++i]!]
+      if (keywordOf(words[i]!) === 'AUTH') this.login = ['AUTH', words[++i]!, words[++i]!]
       // Its user may not be allowed CLIENT SETNAME.
       else this.settings.set('SETNAME', ['HELLO', '2', 'SETNAME', words[++i]!])
     }
@@ -144,13 +143,13 @@ export class ClientState {
 
   private client(request: Notable): void {
     const { words } = request
-    const [sub = '', first = ''] = words.slice(1, 3).map(upperCase)
+    const [sub = '', first = ''] = words.slice(1, 3).map(keywordOf)
     this.hasOptedOut ||= sub === 'QUORUM' && first === 'OFF'
     this.hasOptedIn ||= sub === 'QUORUM' && first === 'ON'
     this.holdings.noteClient(sub, first)
     if (SWITCHES.includes(sub) && words.length > 2) this.settings.set(sub, words)
     else if (sub === 'SETINFO') this.settings.set(first, words)
-    else if (sub === 'CAPA' && words.map(upperCase).includes('REDIRECT')) this.settings.set(sub, words)
+    else if (sub === 'CAPA' && words.map(keywordOf).includes('REDIRECT')) this.settings.set(sub, words)
     else if (sub === 'CACHING') this.caching = request
     else if (sub === 'TRACKING' && first === 'OFF') this.tracking.clear()
     else if (sub === 'TRACKING') {

@@ -1,4 +1,5 @@
 /** The few requests that a proxy has to understand. It only counts the others. */
+import { upperCase } from '../../shared/bytes/ascii.ts'
 import type { Args } from '../../shared/resp/args.ts'
 
 /**
@@ -64,6 +65,11 @@ export function kindOf(args: Args): Kind | undefined {
   return KINDS.get(name)
 }
 
+/** As `Args.keyword`. A proxy that read a request otherwise than its server would repeat something else. */
+export function keywordOf(word: string): string {
+  return upperCase(word.split('\0', 1)[0]!)
+}
+
 /** For a request of CLIENT. */
 export function silencesReplies(args: Args): boolean {
   return args.argc === 3 && args.is(1, 'REPLY') && (args.is(2, 'OFF') || args.is(2, 'SKIP'))
@@ -95,9 +101,9 @@ function placeOfTimeout(name: string, words: readonly string[]): number {
   if (name.endsWith('MPOP')) return 1
   if (name.startsWith('BLMOVE')) return 5
   if (!name.startsWith('XREAD')) return words.length - 1
-  for (let i = 1; i < words.length && !/^streams$/i.test(words[i]!); i++) {
-    if (/^block$/i.test(words[i]!)) return i + 1
-    if (/^group$/i.test(words[i]!)) i += 2
+  for (let i = 1; i < words.length && keywordOf(words[i]!) !== 'STREAMS'; i++) {
+    if (keywordOf(words[i]!) === 'BLOCK') return i + 1
+    if (keywordOf(words[i]!) === 'GROUP') i += 2
   }
   return 0
 }

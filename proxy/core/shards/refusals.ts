@@ -1,7 +1,7 @@
 /** What is refused before shards although its route does not say so. `holdfast check` judges by it too. */
-import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { keywordOf } from '../notable.ts'
 import { wordsOf } from './errand.ts'
 
 /** It may be in a transaction of any slot. */
@@ -16,5 +16,5 @@ export function isPlaced({ route }: CommandEntry): boolean {
 }
 
 export function redirectsTracking(name: string, args: Args): boolean {
-  return name === 'client|tracking' && wordsOf(args).map(upperCase).includes('REDIRECT')
+  return name === 'client|tracking' && wordsOf(args).map(keywordOf).includes('REDIRECT')
 }

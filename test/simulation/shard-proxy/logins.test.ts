@@ -45,3 +45,13 @@ test('an idle connection stays logged in when its only shard gives up its slots'
   world.run(300)
   expect(client.ask(`INCR ${A}`)).toBe(':1')
 })
+
+test.each([
+  ['after a wrong login', 'AUTH boss guess AUTH\0 guest own AUTH\0 guest own'],
+  ['alone', 'AUTH\0 guest own'],
+])('a keyword of HELLO ends at a zero byte, as on a server: %s', (_, options) => {
+  connect('ACL SETUSER boss on >secret ~* +@all', 'ACL SETUSER guest on >own ~* +get')
+  const client = connect(`GET ${B}`)
+  expect(client.ask(`HELLO 2 ${options}`)).toMatch(/^\*14/)
+  expect(client.ask(`SET ${C} 1`)).toMatch(/^-NOPERM User guest/)
+})
