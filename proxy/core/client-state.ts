@@ -23,6 +23,9 @@ export class ClientState {
   hasOptedIn = false
   /** The sources that it has sent, and now takes for cached. */
   readonly scripts: Set<string> = new Set()
+  /** When it has last given a password, monotonic ms. */
+  loggedInAt = 0
+  private readonly now: () => number
   private scriptBytes = 0
   private login: Words | null = null
   private readonly settings = new Map<string, Words>()
@@ -34,6 +37,7 @@ export class ClientState {
   private readonly subscriptions = new Map<string, Set<string>>()
 
   constructor(now: () => number) {
+    this.now = now
     this.holdings = new Holdings(now)
   }
 
@@ -90,7 +94,7 @@ export class ClientState {
   apply(request: Notable): void {
     const { kind, name, words } = request
     if (kind === 'subscription') this.subscribe(request)
-    else if (name === 'AUTH') this.login = words
+    else if (name === 'AUTH') this.logIn(words)
     else if (name === 'HELLO') this.hello(words)
     else if (name === 'CLIENT') this.client(request)
     else if (name === 'RESET') this.reset()
@@ -132,10 +136,15 @@ export class ClientState {
     this.subscribed += names.size
   }
 
+  private logIn(request: Words): void {
+    this.login = request
+    this.loggedInAt = this.now()
+  }
+
   private hello(words: readonly string[]): void {
     if (words.length > 1) this.isResp3 = words[1] === '3'
     for (let i = 2; i < words.length; i++) {
-      if (keywordOf(words[i]!) === 'AUTH') this.login = ['AUTH', words[++i]!, words[++i]!]
+      if (keywordOf(words[i]!) === 'AUTH') this.logIn(['AUTH', words[++i]!, words[++i]!])
       // Its user may not be allowed CLIENT SETNAME.
       else this.settings.set('SETNAME', ['HELLO', '2', 'SETNAME', words[++i]!])
     }

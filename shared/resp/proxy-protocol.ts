@@ -36,6 +36,8 @@ export interface Attachment {
   readonly names: Readonly<Record<string, readonly string[]>>
   /** Another shard has this client logged in, so its password holds even if it has been removed since. */
   readonly isLoggedInElsewhere?: boolean | undefined
+  /** If so, how long ago it has given that password. */
+  readonly loginAgeMs?: number | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean

@@ -217,8 +217,10 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     })
   }
 
-  isLoggedInBeside(leg: Leg): boolean {
-    return this.state.hasLogin && this.legs.all().some(each => each !== leg && each.isReady)
+  loginAgeMsBeside(leg: Leg): number | undefined {
+    const { legs, shards, state } = this
+    const isLoggedIn = state.hasLogin && legs.all().some(each => each !== leg && each.isReady)
+    return isLoggedIn ? Math.ceil(shards.host.now() - state.loggedInAt) : undefined
   }
 
   stopped(leg: Leg): void {

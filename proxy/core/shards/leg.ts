@@ -20,8 +20,8 @@ export interface LegEvents {
   left(leg: Leg, ending: Ending): void
   /** Whether it has to stop reading from its server. */
   isFull(leg: Leg): boolean
-  /** Whether the shard of another leg has the client logged in now. */
-  isLoggedInBeside(leg: Leg): boolean
+  /** The age of the client's login, if the shard of another leg has it logged in now. */
+  loginAgeMsBeside(leg: Leg): number | undefined
   stopped(leg: Leg): void
   flushSoon(): void
 }
@@ -106,8 +106,8 @@ export class Leg implements Peer, Relay {
     this.events.left(this, ending)
   }
 
-  get isLoggedInElsewhere(): boolean {
-    return this.events.isLoggedInBeside(this)
+  get loginAgeMs(): number | undefined {
+    return this.events.loginAgeMsBeside(this)
   }
 
   get isFull(): boolean {

@@ -92,6 +92,7 @@ function readAttachment(text: string): Attachment | null {
       wish.wroteTo,
       wish.attempt,
       wish.answered,
+      wish.loginAgeMs ?? 0,
       ...Object.values(wish.doubts),
     ]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
@@ -259,7 +260,8 @@ function introduce(ctx: NodeContext, wish: Attachment, link: ProxyLink): void {
   const field = server.store.text('tls-auth-clients-user')
   if (mayVouch && field !== 'off') logInByCertificate(client, host.users, names[field] ?? [], now)
   link.isBelieved = isBelieved
-  link.isVouchedFor = mayVouch && wish.isLoggedInElsewhere === true
+  if (mayVouch && wish.isLoggedInElsewhere === true)
+    link.vouchedLoginAt = server.keyspace.state.steadyNow - (wish.loginAgeMs ?? 0)
 }
 
 function mayRun({ client, host }: NodeContext, name: string): boolean {

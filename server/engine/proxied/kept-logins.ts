@@ -4,7 +4,7 @@
  * logged in with one that is gone, and any primary takes it from these sessions alone.
  */
 import { couldLogInAgain, proofOf } from '../../../shared/acl/log-in.ts'
-import { hashOf } from '../../../shared/acl/user.ts'
+import { hashOf, type User } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { mayAppend } from '../admission/may-append.ts'
@@ -31,6 +31,9 @@ export class KeptLogins {
   private reviewedUsers: unknown = null
   private reviewedAt = 0
   private absences = new Map<string, number>()
+  /** When `cron` has first seen each. A change replaces a user. */
+  private readonly seenAt = new WeakMap<User, number>()
+  private seenUsers: unknown = null
 
   constructor(server: Server) {
     this.server = server
@@ -43,16 +46,23 @@ export class KeptLogins {
     return entry !== undefined && !!host.users.get(user)?.enabled && entry === entryFor(secret, user, proof)
   }
 
-  /** For a session that has no entry here, because it has logged in at another shard. It gets one. */
-  admitsOnTrust(user: string): boolean {
+  /**
+   * For a session that has no entry here, because it has logged in at another shard. It gets one. If the user
+   * is here as it was at that time, the password has not been removed since: it was wrong here already.
+   */
+  admitsOnTrust(name: string, loginAt: number): boolean {
+    const user = this.server.host.users.get(name)
     this.reviewedUsers = null
-    return !!this.server.host.users.get(user)?.enabled
+    return !!user?.enabled && (this.seenAt.get(user) ?? loginAt) >= loginAt
   }
 
   /** Both are by the IDs of sessions. */
   cron(open: ReadonlyMap<string, OpenSession>, killed: ReadonlySet<string>): void {
     const { confirmation, host, keyspace, metadata } = this.server
     const users = host.users.snapshot()
+    if (users !== this.seenUsers)
+      for (const user of users.values()) this.seenAt.getOrInsert(user, keyspace.state.steadyNow)
+    this.seenUsers = users
     const isDue = metadata.count(KIND) > 0 && keyspace.state.steadyNow - this.reviewedAt >= REVIEW_MS
     if (users === this.reviewedUsers && !isDue) return
     if (!mayAppend(this.server) || confirmation.commit.rule?.mayReply() === false) return

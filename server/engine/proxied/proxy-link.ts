@@ -42,8 +42,8 @@ export class ProxyLink implements ProxiedClient {
   readonly isRouted: boolean
   expectedSlots = ''
   isBelieved = false
-  /** By a proxy that may log in as anybody: see `isLoggedInElsewhere`. */
-  isVouchedFor = false
+  /** When the client logged in at another shard, by the word of a proxy that may log in as anybody. */
+  vouchedLoginAt: number | null = null
   sentAt = 0
   private nextSentAt = 0
   /** Set for a session that has had another connection. */
@@ -104,7 +104,8 @@ export class ProxyLink implements ProxiedClient {
     const { keptLogins } = this.links
     if (this.isStarted) return false
     // Without a proof, the client has given no password anywhere.
-    if (this.isVouchedFor && proof !== '') return keptLogins.admitsOnTrust(user)
+    const loginAt = proof === '' ? null : this.vouchedLoginAt
+    if (loginAt !== null && keptLogins.admitsOnTrust(user, loginAt)) return true
     return keptLogins.admits(this.id, this.secret, user, proof)
   }
 

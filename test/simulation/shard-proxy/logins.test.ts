@@ -55,3 +55,12 @@ test.each([
   expect(client.ask(`HELLO 2 ${options}`)).toMatch(/^\*14/)
   expect(client.ask(`SET ${C} 1`)).toMatch(/^-NOPERM User guest/)
 })
+
+test('a password that only one shard takes opens no other', () => {
+  const { connect, reasons, scene, world } = start('masteruser gate\nmasterauth x', ['user gate on >x +@all'])
+  connect('ACL SETUSER shop on >old ~* +@all')
+  scene.demand(scene.owner(B)!, 'ACL SETUSER shop resetpass >new')
+  world.run(1000)
+  const client = connect(`GET ${A}`, 'AUTH shop old')
+  expect([client.ask(`INCR ${B}`), reasons().at(-1)]).toEqual([null, 'state'])
+})
