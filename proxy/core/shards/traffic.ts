@@ -9,7 +9,7 @@ import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { Call, THIS_SHARD } from './call.ts'
-import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
+import { ask, type Conversation, type Errand, refuse } from './errand.ts'
 import { everywhere, introduce, split, whereUsed } from './fan-out.ts'
 import { isAboutNoAmounts } from './info.ts'
 import type { Leg } from './leg.ts'
@@ -135,12 +135,20 @@ export class Traffic {
     else if (this.isListening) yield* this.answerListener(entry, args)
     else if (transaction.isOpen || entry?.route === 'transaction') yield* transaction.serve(entry, args)
     else if (plainSlotOf(entry, args) === ERRAND) yield* this.special(entry!, args)
-    else {
-      const slot = plainSlotOf(entry, args)
-      if (entry !== null) this.prepareScript(talk.legs.legFor(new Call(slot)), entry, args)
-      talk.output.reply((yield* askAll(talk, [{ slot, request: args }]))[0]!)
-    }
+    else yield* this.plain(entry, args)
     if (talk.caching === caching && !transaction.isOpen) talk.caching = null
+  }
+
+  /** A request for one shard that follows CLIENT CACHING, or whose reply is switched off. */
+  private *plain(entry: CommandEntry | null, args: Args): Errand {
+    const { talk } = this
+    const prepare = (call: Call): Leg => {
+      const leg = talk.legs.legFor(call)
+      if (entry !== null) this.prepareScript(leg, entry, args)
+      if (talk.caching !== null) talk.legs.send(leg, talk.caching)
+      return leg
+    }
+    talk.output.reply((yield* ask(talk, args, plainSlotOf(entry, args), prepare)).reply)
   }
 
   private special(entry: CommandEntry, args: Args): Errand {

@@ -258,3 +258,16 @@ test('a byte of a bad request does not end the line of its error', () => {
   world.runUntil(() => client.isClosed)
   expect(client.received).toBe("-ERR Protocol error: expected '$', got ' '\r\n")
 })
+
+test('while replies are off, a script follows a slot that has moved', () => {
+  const { connect, freezeMap, move, scene, world } = start()
+  const script = "return(redis.call('incr',KEYS[1]))"
+  const client = connect(`EVAL ${script} 1 ${A}`)
+  const thaw = freezeMap()
+  move(A, scene.owner(B)!)
+  client.sendAtOnce(['CLIENT REPLY OFF', `EVALSHA ${shaOf(script)} 1 ${A}`])
+  world.run(100)
+  thaw()
+  expect(client.ask('CLIENT REPLY ON')).toBe('+OK')
+  expect(client.ask(`GET ${A}`)).toBe('$1\r\n2')
+})
