@@ -308,13 +308,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   private finish(): void {
-    if (this.isBusy) this.endWaits()
+    if (this.isBusy) for (const leg of this.legs.all()) leg.endWait()
     else if (!this.input.hasMore) this.close({ reason: this.ending!, trouble: '' })
-  }
-
-  /** An element that the server has popped meanwhile still arrives. */
-  private endWaits(): void {
-    for (const { session } of this.legs.all()) if (session.isBlocked) session.drain()
   }
 
   readonly closed = (): void => this.close({ reason: 'client', trouble: '' })

@@ -35,6 +35,8 @@ export class Leg implements Peer, Relay {
   readonly calls: Call[] = []
   /** It should get no further requests yet. */
   isPaused = false
+  /** It ends with those in flight, and would send no further one. */
+  isEnding = false
   /** The scripts that its server has got, each with its `repeats` at that time. */
   supplied: WeakMap<Script, number> | null = null
   private resume = (): void => {}
@@ -62,6 +64,13 @@ export class Leg implements Peer, Relay {
     if (this.isFull) return false
     this.resume()
     return true
+  }
+
+  /** An element that the server has popped meanwhile still arrives. */
+  endWait(): void {
+    if (!this.session.isBlocked) return
+    this.isEnding = true
+    this.session.drain()
   }
 
   close(): void {

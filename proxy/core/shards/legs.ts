@@ -100,7 +100,7 @@ export class Legs {
 
   /** Whether a further request may go to that leg now. */
   admits(leg: Leg, isOrdered: boolean): boolean {
-    if ((this.mustSettle && this.inFlight > 0) || leg.isPaused) return false
+    if ((this.mustSettle && this.inFlight > 0) || leg.isPaused || leg.isEnding) return false
     return leg.calls.length === this.inFlight || (!isOrdered && this.ordered === 0)
   }
 

@@ -271,3 +271,17 @@ test('while replies are off, a script follows a slot that has moved', () => {
   expect(client.ask('CLIENT REPLY ON')).toBe('+OK')
   expect(client.ask(`GET ${A}`)).toBe('$1\r\n2')
 })
+
+test('a long pipeline behind a pop that need not wait runs although its client has closed its side', () => {
+  const { connect, proxy, scene, world } = start()
+  const client = connect(`RPUSH ${A} x`, `SETRANGE {${A}}v 99 x`)
+  world.network.splitsPackets = false
+  world.network.cut(scene.owner(A)!.host, proxy.host)
+  client.write(`BLPOP ${A} 0\r\n${`GET {${A}}v\r\n`.repeat(5000)}INCR ${A}\r\n`)
+  world.run(20)
+  // The simulated network cannot close only one side.
+  for (const dispatcher of proxy.node.backend.sessions) dispatcher.ended()
+  world.network.heal()
+  world.runUntil(() => client.isClosed)
+  expect([client.replies.length, connect().ask(`GET ${A}`)]).toEqual([5002, '$1\r\n1'])
+})
