@@ -13,8 +13,9 @@ import { ask, type Conversation, type Errand, refuse } from './errand.ts'
 import { everywhere, introduce, split, whereUsed } from './fan-out.ts'
 import { isAboutNoAmounts } from './info.ts'
 import type { Leg } from './leg.ts'
-import { ANY_SLOT, slotOfKeys } from './routes.ts'
+import { ANY_SLOT, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
+import type { SlotMap } from './slot-map.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { Transaction } from './transaction.ts'
 
@@ -76,9 +77,10 @@ export class Traffic {
     if (slot === ERRAND) {
       if (legs.inFlight > 0 || output.queue.length > 0) return false
       const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
-      if (keys > 0) shards.gatherings.enter(this.talk, keys)
+      const request = input.take()
+      if (keys > 0) shards.gatherings.enter(this.talk, keys, () => wouldStall(shards.map, entry!, request))
       output.hold()
-      this.errand = this.errandFor(entry, input.take())
+      this.errand = this.errandFor(entry, request)
     } else {
       const leg = slot < 0 ? legs.home() : legs.at(legs.ownerOf(slot))
       const isOrdered = slot < 0 || this.isOrdered(entry!)
@@ -193,6 +195,13 @@ function isFinal(entry: CommandEntry | null): boolean {
 function gatheredKeys(entry: CommandEntry | null, { argc }: Args): number {
   if (entry?.route === 'split:order') return argc - 1
   return entry?.route === 'slots:concat' ? Number.POSITIVE_INFINITY : 0
+}
+
+/** Whether a gathering needs a shard that is down. */
+function wouldStall(map: SlotMap, entry: CommandEntry, args: Args): boolean {
+  if (map.owners.every(({ isWell }) => isWell)) return false
+  const keys = keysOf(entry, args)
+  return keys.length === 0 || keys.some(i => !map.owner(slotOfArgument(args, i))?.isWell)
 }
 
 function plainSlotOf(entry: CommandEntry | null, args: Args): number {

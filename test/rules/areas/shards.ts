@@ -128,8 +128,8 @@ export const rules: Rule[] = [
   ]),
   gathering('those that gather from a shard that is down keep no others waiting', /expected \[\]/, [
     'proxy/core/shards/gatherings.ts',
-    '!gatherer.isStalled',
-    'true',
+    'gatherer.isStalled ||',
+    '',
   ]),
   mend('a blocked pop waits on when its primary hands over', /MOVED/, [
     'server/engine/waiting/key-waits.ts',

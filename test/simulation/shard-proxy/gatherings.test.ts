@@ -35,6 +35,39 @@ test('those that gather from a shard that is down keep no others waiting', () =>
   ask()
   world.run(10)
   other.send(`MGET ${B} ${C}`)
-  world.run(1000)
+  world.run(300)
   expect(other.replies).toEqual([`*2\r\n$1\r\n${B}\r\n$1\r\n${C}`])
+})
+
+/** The replies that another client has after so long, of ten MGETs from the second and third shard. */
+function repliesOfOther({ connect, world }: ReturnType<typeof start>, ms: number): number {
+  const other = connect()
+  other.sendAtOnce(Array.from({ length: 10 }, () => `MGET ${B} ${C}`))
+  world.run(ms)
+  return other.replies.length
+}
+
+test('a long line for a shard that is down is passed', () => {
+  const it = startCrowd(80, 1)
+  for (const node of it.scene.a) node.kill()
+  it.ask()
+  it.world.run(10)
+  expect(repliesOfOther(it, 300)).toBe(10)
+})
+
+test('those that wait for an open slot do not keep their turns', () => {
+  const it = startCrowd(8, 1)
+  it.scene.openSlot()
+  for (const client of it.crowd) client.send('KEYS *')
+  it.world.run(10)
+  expect(repliesOfOther(it, 1500)).toBe(10)
+  expect(it.crowd.flatMap(({ replies }) => replies)).toEqual([])
+})
+
+test('small ones go on while another client uses up the budget', () => {
+  const it = start('client-buffer-budget 1mb')
+  it.world.network.splitsPackets = false
+  it.connect('MULTI', `SET ${A} ${'x'.repeat(1100 * KIB)}`)
+  expect(it.proxy.node.budget.isUsedUp).toBe(true)
+  expect(repliesOfOther(it, 1500)).toBe(10)
 })
