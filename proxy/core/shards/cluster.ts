@@ -136,9 +136,10 @@ export class Cluster implements Backend, Shards {
   private update(): void {
     const { map } = this
     const { version } = map
-    const sightings = map.select(this.watches.sightings())
+    const all = this.watches.sightings()
+    const sightings = map.select(all)
     const { host } = this.membership.ownAddress('')
-    const neighbours = this.watches.sightings().filter(({ view }) => host !== '' && view.hosts.includes(host))
+    const neighbours = all.filter(({ view }) => host !== '' && view.hosts.includes(host))
     if (neighbours.length > 0) this.isDrained = neighbours.every(({ view }) => view.isDrained)
     this.isUpdateDue = false
     this.connected = new Set(sightings.map(({ view }) => view.id)).size
