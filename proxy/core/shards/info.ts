@@ -29,7 +29,7 @@ const UNITS = 'BKMGTP'
 type Sections = Map<string, Map<string, string[]>>
 
 /** Whether it is an INFO of only the sections `server` and `cluster`, for which one shard is enough. */
-export function isAboutNoAmounts({ name }: CommandEntry, args: Args): boolean {
+export function needsOnlyOneShard({ name }: CommandEntry, args: Args): boolean {
   if (name !== 'info') return false
   for (let i = 1; i < args.argc; i++) if (!args.is(i, 'SERVER') && !args.is(i, 'CLUSTER')) return false
   return args.argc > 1

@@ -11,7 +11,7 @@ import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { Call, THIS_SHARD } from './call.ts'
 import { ask, type Conversation, type Errand, refuse } from './errand.ts'
 import { everywhere, introduce, split, whereUsed } from './fan-out.ts'
-import { isAboutNoAmounts } from './info.ts'
+import { needsOnlyOneShard } from './info.ts'
 import type { Leg } from './leg.ts'
 import { ANY_SLOT, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
@@ -165,7 +165,7 @@ export class Traffic {
         return split(talk, entry, args)
       case 'shards':
       case 'slots':
-        return isAboutNoAmounts(entry, args) ? introduce(talk, args) : everywhere(talk, entry, args)
+        return needsOnlyOneShard(entry, args) ? introduce(talk, args) : everywhere(talk, entry, args)
       case 'used':
         return whereUsed(talk, entry, args)
       default:
