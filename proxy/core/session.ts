@@ -7,10 +7,10 @@
  * `live`, so a second failure during a resumption adds no doubt to that of the first.
  */
 import { assert } from '../../shared/bytes/assert.ts'
-import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { ConnectionEvents } from '../../shared/ports/network.ts'
 import { Args } from '../../shared/resp/args.ts'
 import { PROXY_VERSION, SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
+import { BLANK_LINE } from '../../shared/resp/request.ts'
 import { invalidation, NO_KEYS } from '../../shared/tracking/messages.ts'
 import type { Address } from '../config/directives.ts'
 import { ClientState } from './client-state.ts'
@@ -33,7 +33,6 @@ const STABLE_MS = 1000
 /** So many bytes of replies leave at once, and their buffer serves the next session. */
 const PROMPT_BYTES = 8 * 1024
 export const INVALIDATE_ALL: Uint8Array = invalidation(NO_KEYS[3])
-const BLANK_LINE = latin1Bytes('\r\n')
 
 type Phase = 'parked' | 'attaching' | 'restoring' | 'requeueing' | 'restored' | 'live' | 'closed'
 

@@ -9,7 +9,7 @@ import type { Dial } from '../ports/dial.ts'
 import type { Transport } from '../ports/transport.ts'
 import type { Reply } from './reply.ts'
 import { type ReplyLimits, ReplyParser, ReplyProtocolError } from './reply-parser.ts'
-import { encodeRequest, type Words } from './request.ts'
+import { BLANK_LINE, encodeRequest, type Words } from './request.ts'
 
 export interface ClientLimits extends ReplyLimits {
   /** The most requests that may await their replies. */
@@ -76,7 +76,7 @@ export class RespClient {
 
   /** A host that has lost power has closed no connection, and says so only when it gets a byte. */
   nudge(): void {
-    if (this.isOpen && this.unsentBytes === 0) this.send(Buffer.from('\r\n'))
+    if (this.isOpen && this.unsentBytes === 0) this.send(BLANK_LINE)
   }
 
   /** Closes the connection without an event. */

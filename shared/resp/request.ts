@@ -3,6 +3,9 @@
 /** A command and its arguments; a string has one character per byte. */
 export type Words = readonly (string | Uint8Array)[]
 
+/** A server ignores it. */
+export const BLANK_LINE: Uint8Array = Buffer.from('\r\n')
+
 /** As an array of bulk strings, in new memory. */
 export function encodeRequest(words: Words): Uint8Array {
   const parts: Uint8Array[] = []
