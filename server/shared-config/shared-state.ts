@@ -140,10 +140,16 @@ export class SharedState {
     return parseEntry(topic, this.server.metadata.get(topic.kind, topic.name))
   }
 
-  /** Takes the versions of this replica's primary. If they lack such a change, no stream will bring it. */
+  /**
+   * Takes the versions of this replica's primary. If they lack such a change, no stream will bring it. To
+   * undo it is to go back to the metadata, so that must have caught up, or an old password would come back.
+   */
   compareWith(versions: ReadonlyMap<string, string>): void {
     if (!this.mayBeAhead) return
-    this.isSuperseded = this.ledger.newerThan(versions).some(entry => this.isAhead(entry))
+    const ahead = this.ledger.all().filter(entry => this.isAhead(entry))
+    this.isSuperseded = ahead.every(
+      entry => (this.stored(entry)?.stamp ?? '') >= (versions.get(keyOf(entry)) ?? ''),
+    )
   }
 
   /** A command has changed these, on a primary. */

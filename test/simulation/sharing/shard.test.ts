@@ -190,6 +190,28 @@ test.each([
   },
 )
 
+test('a replica that undoes such a change keeps a password that the stream has yet to bring', () => {
+  const { a, ask, b, c, promote, world } = scene('appendfsync no')
+  ask(a, 'ACL SETUSER shop on >old')
+  const log = a.disk.file('appendonlydir/appendonly.aof.1.incr.aof')!
+  const before = log.content
+  ask(a, `SET k ${'x'.repeat(50_000)}`, 'ACL SETUSER shop resetpass >new')
+  for (const { host } of [b, c]) world.network.cut(a.host, host)
+  ask(a, 'ACL SETUSER late')
+  a.losePower()
+  log.content = log.synced = before
+  promote(b)
+  world.network.heal()
+  world.network.window = 256
+  world.network.fastestMs = 10
+  restart(world, a, config => `${config}replicaof ${b.host} 6379\n`)
+  expect(a.log.join()).toContain('Successful partial')
+  expect(a.node.server.keyspace.keys(), 'the stream is still on its way').toBe(0)
+  expect(admin(world, a, 'AUTH shop old')).toMatch(/^-WRONGPASS/)
+  world.run(8000)
+  expect([admin(world, a, 'AUTH shop new'), ...knows([a], 'late')]).toEqual(['+OK', false])
+})
+
 test('a change waits for the quorum, and is undone if it has none', () => {
   const { trio, world, servers, a, b, ask } = scene('quorum-writes receipt')
   const clients = ['ACL SETUSER lost', 'CONFIG SET timeout 9', 'SCRIPT LOAD return'].map(line => ({
