@@ -229,7 +229,8 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
     warnings.push(
       `The slots ${slotsText(moving)} were moving; their keys may be as of ${timeText(horizonMs)}.`,
     )
-  if (torn.length > 0) warnings.push(`Keys that had left the slots ${slotsText(torn)} by then are missing.`)
+  if (torn.length > 0)
+    warnings.push(`Keys that had left the slots ${slotsText(torn)} by then may be missing.`)
   keys += merge.finish(writer)
   writer.eof()
   return { keys, isEmpty, points, metadata, warnings, scope: EVERYTHING }

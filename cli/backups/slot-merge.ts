@@ -104,10 +104,10 @@ export class SlotMerge {
     return this.where(slot => slot.isHeld && !slot.states.has('owned'))
   }
 
-  /** They have been moving since before the horizon, and the shard that got their keys is not known. */
+  /** Keys may have left before their source's log begins, and the shard that got them is not known. */
   get torn(): number[] {
     return this.where(
-      slot => slot.migratingMs > 0 && slot.wholeMs === 0 && !slot.states.has('importing') && !slot.hasArrived,
+      slot => slot.isHeld && !slot.wasMarkedWhole && !slot.states.has('importing') && !slot.hasArrived,
     )
   }
 

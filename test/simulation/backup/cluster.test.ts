@@ -18,6 +18,15 @@ function archiving() {
   return scene
 }
 
+/** Of the first shard, when retention has deleted its snapshots before that time. */
+async function firstMoment({ a, world }: Scene, sinceMs: number) {
+  const { shardId } = a[0].node.cluster.state.myself
+  for (const name of world.store.names(`${shardId}/snapshots/`))
+    if (Number.parseInt(name.split('/')[2], 10) < sinceMs) world.store.objects.delete(name)
+  const source = (await ShardHistory.allIn(world.store.forTools)).find(({ shard }) => shard === shardId)
+  return restored(world, (await source.survey()).periods[0].fromMs - EPOCH_MS)
+}
+
 const MOVES = {
   atomically: scene => scene.migrate(scene.a[0], scene.b[0]),
   'key by key': scene => {
@@ -77,15 +86,33 @@ test.each(
   }
   scene.ask(b[0], `MSET ${KEY} later {${KEY}}new later`)
   world.run(2000)
-  // As retention does.
-  const { shardId } = a[0].node.cluster.state.myself
-  for (const name of world.store.names(`${shardId}/snapshots/`))
-    if (Number.parseInt(name.split('/')[2], 10) < movedMs) world.store.objects.delete(name)
-  const source = (await ShardHistory.allIn(world.store.forTools)).find(({ shard }) => shard === shardId)
-  const result = await restored(world, (await source.survey()).periods[0].fromMs - EPOCH_MS)
+  const result = await firstMoment(scene, movedMs)
   expect([result.keys, stringAt(result, KEY)], 'the keys').toEqual([2, '1'])
   expect(result.warnings).toEqual([expect.stringContaining(`The slots ${SLOT} were moving`)])
 })
+
+test.each(['archives', 'dies'])(
+  'a key that has left between a mark and the first snapshot is found or reported, if its target %s',
+  async fate => {
+    const scene = new Scene(2, ['backup-to s3://bucket', 'backup-snapshot-interval 1s'], 4)
+    const { world, a, b } = scene
+    scene.demand(a[0], `SET ${KEY} 1`)
+    world.run(6000)
+    b[0].skewMs = 3500
+    const { archiver } = a[1].node.backups
+    scene.demand(a[0], 'SET f 1')
+    scene.reach(() => archiver.isSnapshotDue() && !archiver.isSnapshotting)
+    scene.openSlot()
+    scene.demand(a[0], `MIGRATE ${b[0].host} 6379 ${KEY} 0 1000`)
+    expect(archiver.isSnapshotting, 'the snapshot comes after the key has left').toBe(false)
+    const movedMs = EPOCH_MS + world.time.now
+    if (fate === 'dies') for (const server of b) server.kill()
+    world.run(3000)
+    const result = await firstMoment(scene, movedMs)
+    expect(stringAt(result, KEY)).toBe(fate === 'archives' ? '1' : '')
+    if (fate === 'dies') expect(result.warnings.join()).toContain(`Keys that had left the slots ${SLOT}`)
+  },
+)
 
 test('the flushes of all shards are undone together, and a later one of one shard alone', async () => {
   const scene = archiving()
