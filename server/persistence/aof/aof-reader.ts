@@ -10,7 +10,7 @@ import { BAD, REQUEST, RequestParser } from '../../../shared/resp/request-parser
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { FRAME_MAX, headBytes, readHead, readSum, SUM_BYTES } from '../../log/frame.ts'
 import { AofError } from './aof-error.ts'
-import { type Damage, damageOf, editOf } from './torn-end.ts'
+import { type Damage, damageOf, editOf, isTornFrame } from './torn-end.ts'
 
 /** The arguments are valid only during the call; `end` is the offset in the file after the entry. */
 export interface EntryTaker {
@@ -104,11 +104,16 @@ export class AofReader {
    * @throws AofError unless what follows `at` is nothing, or a torn end
    */
   finish(): void {
-    while (this.waits) this.release(Number.POSITIVE_INFINITY)
+    let isInFrame = false
+    while (this.waits) {
+      const rest = this.unfinished()
+      isInFrame = rest !== null && isTornFrame(rest, false)
+      this.release(Number.POSITIVE_INFINITY)
+    }
     if (this.at === this.fed || this.taker.done || this.limit < this.fed) return
     const end = this.unfinished()
     if (end === null) this.refuse(NAMELESS)
-    const damage = damageOf(end, this.fed < this.frameEnd)
+    const damage = damageOf(end, isInFrame || this.fed < this.frameEnd)
     if (damage !== null) throw this.errorOf(damage)
   }
 

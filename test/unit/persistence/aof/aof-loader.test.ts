@@ -8,8 +8,10 @@ import { dataDigest } from '../../../../server/keyspace/digest.ts'
 import { FRAME_MAX } from '../../../../server/log/frame.ts'
 import { AofError } from '../../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
+import { AofReader } from '../../../../server/persistence/aof/aof-reader.ts'
 import { placeLine } from '../../../../server/persistence/aof/place-line.ts'
 import { openRdb, type StreamPlace } from '../../../../server/persistence/rdb-start.ts'
+import { withView } from '../../../../shared/bytes/view.ts'
 import { ServerRoom } from '../../commands/server-room.ts'
 import { rdbOf } from '../saving-scene.ts'
 
@@ -278,6 +280,23 @@ test('in a torn frame, a value may end in what looks like commands, but not in a
       expect(load(head + last.slice(0, length))).toMatchObject({ valid: 27, torn: true })
     expect(refusal(`${head}${last.slice(0, 40)}\r\n#CRC:00000000\r\n`)).toMatch(/a length that reaches past/)
   }
+})
+
+test('a reader without a loader, as in `holdfast check`, judges a torn frame alike', () => {
+  const set = commands('SET a 1')
+  const last = commands(`SET key reply:\r\n${set}${set}${set}`)
+  const read = (text: string): number => {
+    const reader = new AofReader({ done: false, takeCommand() {}, takeAnnotation() {} })
+    reader.push(withView(Buffer.from(text, 'latin1')), text.length)
+    reader.finish()
+    return reader.at
+  }
+  const head = `${set}#W:${last.length}\r\n`
+  for (let length = 1; length < last.length; length++)
+    expect(read(head + last.slice(0, length))).toBe(head.length)
+  // Another program has gone on after the crash, so the frame explains nothing.
+  const appended = `${commands('SELECT 0')}${set.replace('$1', '$999')}${set}`
+  expect(() => read(head + appended)).toThrow('a length that reaches past')
 })
 
 test('an RDB image may stand before the commands, in whatever pieces; a damaged one is refused', () => {
