@@ -43,7 +43,7 @@ interface Outcome {
 }
 
 /** FT.DROPINDEX with DD, and FT.DROP without KEEPDOCS. Clients send an empty argument for none. */
-function deletesDocuments([name, , ...rest]: readonly string[]): boolean {
+export function deletesDocuments([name, , ...rest]: readonly string[]): boolean {
   const options = rest.filter(word => word !== '').map(upperCase)
   if (name!.includes('DROPINDEX')) return options.length > 0 && options.every(option => option === 'DD')
   return name!.includes('DROP') && options.length === 0

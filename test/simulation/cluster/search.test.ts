@@ -1,5 +1,7 @@
 /* Search across the shards of a cluster: every node answers as one server with all documents would. */
 import { expect, test } from 'vitest'
+import { commandsOf } from '../../../cli/tools/check/configuration.ts'
+import { Traffic } from '../../../cli/tools/check/shards/traffic.ts'
 import { floats, objectOf, parsed, SearchRoom } from '../../unit/commands/search/search-room.ts'
 import { slowDown } from '../documents/workload.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -363,4 +365,28 @@ test('only one batch of words waits for a shard that is silent', () => {
   cluster.world.run(1900)
   expect(writer.replies.at(-1)).toMatch(/^:600/)
   cluster.until(() => c.node.search.indexes.lexicon.dictionary('d')?.size === 600)
+})
+
+test('holdfast check --shards names just the searches that a node refuses in a transaction or script', () => {
+  const [shards, commands] = [new Searched(1, 3), commandsOf('server')]
+  const requests = ['FT.DROPINDEX i DD', 'FT._DROPINDEXIFX i dd', 'FT.DROP i KEEPDOCS', 'TS.QUERYINDEX a=b']
+  requests.push('TS.MGET FILTER a=b', 'TS.MRANGE - + FILTER a=b', 'TS.MREVRANGE - + FILTER a=b')
+  for (const entry of commands.byName.values()) {
+    if (!/^_?ft\./.test(entry.name) || entry.keys.any) continue
+    const argc = [1, 2, 3, 4, 5, 6, 7, 8].find(count => entry.takes(count))!
+    requests.push(entry.name + ' i'.repeat(argc - 1))
+  }
+  const refused = requests.filter(request =>
+    /in a transaction or script/.test(String(shards.say(shards.servers[0]!, 'MULTI', request, 'EXEC'))),
+  )
+  const isNamed = (...lines: [from: string, request: string][]): boolean => {
+    const traffic = new Traffic(commands)
+    for (const [from, request] of lines) traffic.hear({ db: 0, from, words: request.split(' ') })
+    traffic.end()
+    return traffic.refused.size > 0
+  }
+  expect(refused).toContain('ft.search i i')
+  expect(requests.filter(each => isNamed(['a:1', 'MULTI'], ['a:1', each], ['a:1', 'EXEC']))).toEqual(refused)
+  expect(requests.filter(each => isNamed(['a:1', 'EVAL source 0'], ['lua', each]))).toEqual(refused)
+  expect(requests.filter(each => isNamed(['a:1', each]))).toEqual([])
 })

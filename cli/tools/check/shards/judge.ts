@@ -7,6 +7,8 @@
 import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
+import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
+import { textsOf } from '../../../../server/search/words.ts'
 import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
 import { slotOfArgument } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
@@ -52,6 +54,8 @@ const OF_DEPLOYMENT = new Set(
   wordsOf(`cluster asking replconf sync psync proxy quorum deployment site replicaof slaveof failover hotkeys
     memory|scan`),
 )
+const QUERY =
+  /^(ft\.(aggregate|hybrid|info|profile|search|spellcheck|tagvals)|ts\.(mget|mrange|mrevrange|queryindex))$/
 const NO_CLUSTER = /^#!.*[=,]no-cluster\b/
 
 export function spelling({ name }: Pick<CommandEntry, 'name'>): string {
@@ -100,7 +104,8 @@ export class Judge {
     const { place } = script
     const places = placesOf(entry, args)
     const stray = places.find(({ slot }) => slot !== place?.slot)
-    const coversAll = entry.route === 'cursor' || entry.route?.startsWith('slots:')
+    const coversAll =
+      entry.route === 'cursor' || entry.route?.startsWith('slots:') || asksAllShards(entry, args)
     const reason = coversAll ? 'inScript' : reasonOfNode(entry, args)
     if (reason !== null) this.object({ reason, subject: spelling(entry), keys: keysOf(places) })
     else if (stray === undefined) return
@@ -113,6 +118,7 @@ export class Judge {
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
     if (isQueued && !isPlaceless(entry, args) && !isPlaced(entry)) return 'inTransaction'
+    if (isQueued && asksAllShards(entry, args)) return 'inTransaction'
     if (redirectsTracking(name, args)) return 'redirect'
     const reason = reasonOfNode(entry, args)
     if (reason !== null || places.length < 2) return reason
@@ -135,6 +141,13 @@ export class Judge {
       this.object({ reason: watched === undefined ? 'spans' : 'slots', subject, keys: keysOf(transaction) })
     }
   }
+}
+
+/** The proxy gives it to one node, which asks the others. In a transaction or script that cannot wait. */
+function asksAllShards({ name }: CommandEntry, args: Args): boolean {
+  return (
+    QUERY.test(name) || (/^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)]))
+  )
 }
 
 /** What a node of a cluster refuses, whoever sends it. */
