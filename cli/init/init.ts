@@ -9,7 +9,7 @@ import { Setup } from '../tools/settings/setup.ts'
 import { firstMembers } from './cache.ts'
 import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'
-import { lastRunIn, noteHosts } from './last-run.ts'
+import { type LastRun, lastRunIn, noteHosts } from './last-run.ts'
 import { nextSteps } from './next-steps.ts'
 import { Output } from './output.ts'
 import { COPIES, hasShardProxies, type InitFlags, planOf } from './plan.ts'
@@ -32,6 +32,7 @@ export function init(given: InitFlags): string[] {
         'lose. Name another directory with --output.',
     )
   }
+  const isAnew = changesKind(last, given)
   // A cluster keeps its proxies, and opens no further port unasked.
   const proxyPort = given.proxyPort ?? (given.shards === undefined ? undefined : last.proxyPort)
   const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true }
@@ -50,7 +51,7 @@ export function init(given: InitFlags): string[] {
       : undefined
   const before = configurationIn(output, plan, lasting)
   const former = serverIn(output, last.hosts)
-  const origin = noteHosts(output, last, plan.hosts, nodes)
+  const origin = noteHosts(output, isAnew ? { ...last, hosts: [] } : last, plan.hosts, nodes)
   const secrets = secretsIn(output, plan, flags, last.deploymentId)
   const first = firstMembers(plan, secrets('deployment-id'), last)
   for (const service of plan.services) {
@@ -89,6 +90,20 @@ export function init(given: InitFlags): string[] {
     ...describeUpdate(plan, output, topics, now),
     ...nextSteps(plan, origin, output, active, first !== null),
   ]
+}
+
+/**
+ * No change of members leads from sentinels to shards or back, so that is a new deployment.
+ * @throws Mistake if it is, without --force
+ */
+function changesKind({ files = [] }: LastRun, { force, output, shards }: InitFlags): boolean {
+  const hadSentinels = files.some(file => file.endsWith('/sentinel.conf'))
+  if (files.length === 0 || hadSentinels === (shards === undefined)) return false
+  if (force) return true
+  const rest = hadSentinels
+    ? 'servers and sentinels. Name another directory with --output; docs/to-shards.md moves the data.'
+    : 'a cluster. Repeat --shards, or name another directory with --output.'
+  throw new Mistake(`Nothing was written, because ${output} has the files of ${rest}`)
 }
 
 function serverIn(output: Output, [host]: readonly string[]): Setup {

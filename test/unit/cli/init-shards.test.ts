@@ -44,6 +44,17 @@ test('a change whose files were reverted is forgotten', () => {
   expect(stepsTo('a,b,c', 1)).toEqual(first)
 })
 
+test.each([
+  [{}, { shards: 3 }, 'files of servers and sentinels. Name another directory with --output'],
+  [{ shards: 3 }, {}, 'files of a cluster. Repeat --shards'],
+])('only --force changes the kind of deployment, and that is a new one: %j', (first, second, why) => {
+  const run = (hosts: string, flags: object) => () => init({ hosts: [hosts], output, ...flags })
+  run('a,b,c', first)()
+  for (const hosts of ['d,e,f', 'a,b,c']) expect(run(hosts, second)).toThrow(why)
+  for (const force of [true, false])
+    expect(run('d,e,f', { ...second, force })().join()).toMatch(/members found d |cluster create d:/)
+})
+
 test('a cluster without proxies gets them on request, and keeps them', () => {
   const run = (flags = {}) => init({ hosts: ['a,b,c'], shards: 3, output, force: true, ...flags }).join('\n')
   run({ proxyPort: 0 })
