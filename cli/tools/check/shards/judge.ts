@@ -70,7 +70,7 @@ export function isAboutOneNode({ name, parent, route }: CommandEntry): boolean {
 export function mayBeRefused(entry: CommandEntry): boolean {
   const { keys, name, route } = entry
   const hasSeveralKeys = keys.any && keys.only === 0 && !route?.startsWith('split:')
-  const others = /^(exec|ssubscribe|swapdb|move|client\|(reply|tracking))$/
+  const others = /^(exec|ssubscribe|swapdb|move|client\|tracking)$/
   return hasSeveralKeys || isAboutOneNode(entry) || others.test(name)
 }
 
