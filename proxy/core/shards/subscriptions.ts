@@ -4,7 +4,6 @@
  * other shards, the *mirrors*. A shard channel belongs to its slot.
  */
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
-import { latin1 } from '../../../shared/bytes/text.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
@@ -13,7 +12,7 @@ import { ask, type Conversation, type Errand, refuse, repeatAt, textOf, wordsOf 
 import type { Leg } from './leg.ts'
 import { elementsOf } from './merge.ts'
 
-const NOTIFICATION = '__key'
+const OF_NOTIFICATIONS = ['__keyspace@', '__keyevent@', '__subkeyspace', '__subkeyevent@']
 
 export class Subscriptions {
   /** The leg with its channels and patterns, if it has any. */
@@ -53,7 +52,7 @@ export class Subscriptions {
     const [kind, ...rest] = elementsOf(buf.subarray(from, to))
     const channel = rest.at(-2)
     if (channel === undefined || textOf(kind!).includes('smessage')) return true
-    return latin1(channel, channel.indexOf(10) + 1, NOTIFICATION.length) === NOTIFICATION
+    return mayBeNotified(textOf(channel.subarray(channel.indexOf(10) + 1)), false)
   }
 
   clear(): void {
@@ -141,5 +140,7 @@ export class Subscriptions {
 
 function mayBeNotified(name: string, isPattern: boolean): boolean {
   const literal = isPattern ? name.split(/[*?[\\]/, 1)[0]! : name
-  return literal.startsWith(NOTIFICATION) || (literal !== name && NOTIFICATION.startsWith(literal))
+  return OF_NOTIFICATIONS.some(
+    each => literal.startsWith(each) || (literal !== name && each.startsWith(literal)),
+  )
 }

@@ -1,0 +1,21 @@
+/* Requests that the proxy once took otherwise than one server does, and its own requests beside them. */
+import { expect, test } from 'vitest'
+import { A, B, C, start, stringsOf } from './start.ts'
+
+const { connect, world } = start('cross-shard-writes yes')
+
+test('notifications about fields come from every shard', () => {
+  const writer = connect('CONFIG SET notify-keyspace-events hT')
+  const subscribers = [connect('SUBSCRIBE __subkeyevent@0__:hset'), connect('PSUBSCRIBE *')]
+  for (const key of [A, B, C]) writer.ask(`HSET {${key}}h f v`)
+  writer.ask('CONFIG SET notify-keyspace-events ')
+  world.run(20)
+  expect(subscribers.map(({ replies }) => replies.length)).toEqual([3, 3])
+})
+
+test('a message comes once although its channel begins like that of a notification', () => {
+  const subscriber = connect('SUBSCRIBE __keys')
+  connect('PUBLISH __keys once')
+  world.run(50)
+  expect(subscriber.replies.map(stringsOf)).toEqual([['message', '__keys', 'once']])
+})
