@@ -55,13 +55,14 @@ function piecesOf({ args, entry }: Queued): Piece[] {
 }
 
 function* runGroups(talk: Conversation, groups: readonly [number, Piece[]][]): Errand {
-  const { legs } = talk
+  const { caching, legs } = talk
   let open = groups.map(([slot, pieces]) => ({ route: new Call(slot), pieces }))
   while (open.length > 0) {
     for (const { pieces, route } of open) yield* supplyScripts(talk, legs.legFor(route), pieces)
     const sent = open.map(({ pieces, route }) => {
       const leg = legs.legFor(route)
       const rest = [...pieces.map(({ request }) => request), EXEC]
+      if (caching !== null) legs.send(leg, caching)
       return [legs.send(leg, MULTI, route), ...rest.map(each => legs.send(leg, each, new Call(route.slot)))]
     })
     yield

@@ -19,3 +19,16 @@ test('a message comes once although its channel begins like that of a notificati
   world.run(50)
   expect(subscriber.replies.map(stringsOf)).toEqual([['message', '__keys', 'once']])
 })
+
+test('CLIENT CACHING holds for a transaction that spans the shards', () => {
+  const client = connect()
+  client.keepsBytes = true
+  client.sendAtOnce(['HELLO 3', 'CLIENT TRACKING ON OPTIN', 'CLIENT CACHING YES'])
+  client.sendAtOnce(['MULTI', `GET ${A}`, `GET ${B}`, 'EXEC', 'PING'])
+  world.runUntil(() => client.received.endsWith('+PONG\r\n'))
+  client.received = ''
+  connect(`SET ${A} 1`, `SET ${B} 1`)
+  world.run(20)
+  expect(stringsOf(client.received)).toEqual(['invalidate', A, 'invalidate', B])
+  client.close()
+})
