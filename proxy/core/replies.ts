@@ -19,6 +19,8 @@ const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
 const HEAD_BYTES = 32
 const MESSAGE = /^[*>][34]\r\n\$[78]\r\n[ps]?message\r/
 const CONFIRMATION = /^>3\r\n\$\d+\r\n[ps]?(un)?subscribe\r/
+/** As the reply to EXEC. A cluster's errors keep their first word. */
+const ENDS_TRANSACTION = /^-(EXECABORT|CROSSSLOT|TRYAGAIN)/
 const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPLICAS No quorum)/
 
 /**
@@ -218,7 +220,7 @@ export class Replies {
   private noteInMulti(request: Notable, isError: boolean): void {
     const { requests, state } = this
     const { kind, name, number } = request
-    if (isError && !(name === 'EXEC' && this.text(HEAD_BYTES).startsWith('-EXECABORT'))) return
+    if (isError && !(name === 'EXEC' && ENDS_TRANSACTION.test(this.text(HEAD_BYTES)))) return
     if (name === 'EXEC' || name === 'DISCARD' || name === 'RESET') {
       if (name === 'RESET') state.apply(request)
       if (this.queued.size > 0) this.applyQueued()

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { A, B, C, start, stringsOf } from './start.ts'
 
-const { connect, world } = start('cross-shard-writes yes')
+const { all, connect, world } = start('cross-shard-writes yes')
 
 test('notifications about fields come from every shard', () => {
   const writer = connect('CONFIG SET notify-keyspace-events hT')
@@ -31,4 +31,12 @@ test('CLIENT CACHING holds for a transaction that spans the shards', () => {
   world.run(20)
   expect(stringsOf(client.received)).toEqual(['invalidate', A, 'invalidate', B])
   client.close()
+})
+
+test('a transaction is over when the server has refused its EXEC with CROSSSLOT', () => {
+  const client = connect()
+  // The key specs take `c` for the key of both. The slot of `f` is at the same shard as that of A.
+  const reads = [A, 'f'].map(key => `XREADGROUP COUNT 1 GROUP streams c STREAMS ${key} >`)
+  expect(all(client, 'MULTI', ...reads, 'EXEC').at(-1)).toMatch(/^-CROSSSLOT/)
+  expect(all(client, `INCR {${A}}n`, `INCR {${B}}n`)).toEqual([':1', ':1'])
 })
