@@ -6,7 +6,7 @@ import { Call, isErrorReply } from './call.ts'
 import type { Conversation, Errand } from './errand.ts'
 import { mergeOf } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { elementsOf, listOf, merged } from './merge.ts'
+import { elementsOf, isNull, listOf, merged } from './merge.ts'
 import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 
 export const MULTI: Args = Args.of('MULTI')
@@ -70,6 +70,8 @@ function* runGroups(talk: Conversation, groups: readonly [number, Piece[]][]): E
       const calls = sent[i]!
       const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
       if (withdrawn !== undefined) return [{ route: withdrawn, pieces }]
+      // A watch that the user had no right to end has ended now.
+      if (isNull(calls.at(-1)!.reply)) return [{ route: new Call(calls[0]!.slot), pieces }]
       // The group was refused, and its requests get the cause.
       const error = calls.map(({ reply }) => reply).find(isErrorReply)
       const replies = error === undefined ? elementsOf(calls.at(-1)!.reply) : []

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { A, B, C, start, stringsOf } from './start.ts'
 
-const { all, connect, world } = start('cross-shard-writes yes')
+const { all, connect, move, scene, world } = start('cross-shard-writes yes')
 
 test('notifications about fields come from every shard', () => {
   const writer = connect('CONFIG SET notify-keyspace-events hT')
@@ -39,4 +39,12 @@ test('a transaction is over when the server has refused its EXEC with CROSSSLOT'
   const reads = [A, 'f'].map(key => `XREADGROUP COUNT 1 GROUP streams c STREAMS ${key} >`)
   expect(all(client, 'MULTI', ...reads, 'EXEC').at(-1)).toMatch(/^-CROSSSLOT/)
   expect(all(client, `INCR {${A}}n`, `INCR {${B}}n`)).toEqual([':1', ':1'])
+})
+
+test('a watch that its user may not end does not stop a transaction that spans the shards', () => {
+  connect('ACL SETUSER watcher on nopass ~* +@all -unwatch', 'SET f 1')
+  const client = connect('AUTH watcher x', 'WATCH f', 'SET f 2')
+  move('f', scene.owner(B)!)
+  expect(all(client, 'MULTI', 'INCR f', 'EXEC').at(-1)).toBe('*-1')
+  expect(all(client, 'MULTI', `INCR {${B}}w`, `INCR {${A}}w`, 'EXEC').at(-1)).toBe('*2\r\n:1\r\n:1')
 })
