@@ -19,7 +19,8 @@ import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
 const DISCARD = Args.of('DISCARD')
 const UNWATCH = Args.of('UNWATCH')
 const ABORT = '-EXECABORT Transaction discarded because of previous errors.\r\n'
-/** So many bytes of requests go to a shard at a time. */
+/** So many requests, and so many of their bytes, go to a shard at a time. */
+const BATCH_STEPS = 8192
 const BATCH_BYTES = 256 * 1024
 
 /** A request of the client, and the proxy's own reply if it does not go to a server. */
@@ -157,7 +158,8 @@ export class Transaction {
     const { input, isLoggedIn, shards } = this.talk
     const steps = [this.judge(first, args)]
     const until = this.bytes + BATCH_BYTES
-    while (isLoggedIn && this.bytes < until && !/^(exec|discard)$/.test(steps.at(-1)!.entry?.name ?? '')) {
+    const hasRoom = (): boolean => steps.length < BATCH_STEPS && this.bytes < until
+    while (isLoggedIn && hasRoom() && !/^(exec|discard)$/.test(steps.at(-1)!.entry?.name ?? '')) {
       const next = input.peek()
       const entry = next && shards.routes.find(next)
       if (next === null || entry?.route === 'quit' || entry?.name === 'reset') break
