@@ -278,6 +278,14 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     if (this.upstream !== null) this.lost('its requests go to another shard')
   }
 
+  /** `withdraw` for requests that change only the connection, so that it does not matter if they have run. */
+  abandon(): void {
+    if (!this.requests.areKept || !this.isMovable) return
+    this.rewind()
+    this.giveBack('')
+    if (this.upstream !== null) this.lost('it does not answer')
+  }
+
   private giveBack(redirect: string): void {
     const { replies, requests } = this
     if (!requests.areKept || !this.isMovable) return

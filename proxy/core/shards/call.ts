@@ -1,6 +1,7 @@
 /** One request to one shard, from when it is routed until its reply is used. */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import type { Notable } from '../notable.ts'
 
 /** In place of a slot: it is meant for the shard to which it was sent. */
 export const THIS_SHARD = -2
@@ -25,6 +26,8 @@ export class Call {
   withdrawn: Args | null = null
   /** The shard that a server has then named with ASK, or ''. */
   askAt = ''
+  /** Set if it only changes the connection, which the next connection can begin with instead. */
+  change: Notable | null = null
   onAnswer: (() => void) | null = null
 
   constructor(slot: number = THIS_SHARD) {

@@ -7,6 +7,7 @@ import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Ending } from '../hub.ts'
+import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
 import type { Gatherer } from './gatherings.ts'
 import type { Input } from './input.ts'
@@ -82,12 +83,22 @@ export function* askAll(
   return calls.map(({ reply }) => reply)
 }
 
-/** Sends a request to several legs that follow another. False, with the connection closed, if one refuses. */
-export function* repeatAt(talk: Conversation, legs: readonly Leg[], request: Args): Errand<boolean> {
-  const calls = legs.map(leg => talk.legs.send(leg, request))
+/**
+ * Sends a request to several legs that follow another. False, with the connection closed, if one refuses.
+ * @param change see `Legs.tell`
+ */
+export function* repeatAt(
+  talk: Conversation,
+  legs: readonly Leg[],
+  request: Args,
+  change?: Notable,
+): Errand<boolean> {
+  const calls = legs.map(leg =>
+    change ? talk.legs.tell(leg, request, change) : talk.legs.send(leg, request),
+  )
   if (calls.length > 0) yield
   const failed = calls.find(call => call.isAnswered && isErrorReply(call.reply))
-  if (failed === undefined && calls.every(({ isAnswered }) => isAnswered)) return true
+  if (failed === undefined && (change || calls.every(({ isAnswered }) => isAnswered))) return true
   const cause = failed === undefined ? 'it has left the cluster' : textOf(failed.reply).slice(1, -2)
   talk.close({ reason: 'state', trouble: `a shard has not taken ${request.keyword(0)}: ${cause}` })
   return false

@@ -7,6 +7,7 @@ import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import type { Host } from '../backend.ts'
 import type { ClientState } from '../client-state.ts'
 import type { Identity } from '../hub.ts'
+import type { Notable } from '../notable.ts'
 import { Call, isErrorReply, THIS_SHARD } from './call.ts'
 import type { Gatherings } from './gatherings.ts'
 import { Leg, type LegEvents } from './leg.ts'
@@ -116,6 +117,14 @@ export class Legs {
     return call
   }
 
+  /** Sends a request that only changes the connection, for which a shard that is down is not waited for. */
+  tell(leg: Leg, request: Args, change: Notable): Call {
+    const call = this.send(leg, request)
+    call.change = change
+    if (!leg.isReady) this.rescue()
+    return call
+  }
+
   /** A call has its reply, or has been withdrawn. */
   landed(call: Call): void {
     this.inFlight--
@@ -142,16 +151,20 @@ export class Legs {
     for (const leg of this.stopped) if (leg.review()) this.stopped.delete(leg)
   }
 
-  /** Takes back what waits for a shard that is down, if another could serve it. */
+  /** Takes back what waits for a shard that is down, if another could serve it or it is only a change. */
   rescue(): void {
     const { map } = this.shards
-    for (const { calls, isLive, session, shard } of this.all()) {
+    for (const { calls, isLive, isReady, session, shard } of this.all()) {
       const isMisplaced = ({ slot }: Call): boolean => {
         if (slot === THIS_SHARD) return shard.slots.length === 0
         if (slot !== ANY_SLOT) return (map.owner(slot) ?? shard) !== shard
         return !shard.isWell && map.owners.some(({ isWell }) => isWell)
       }
-      if (!isLive && calls.some(isMisplaced)) session.withdraw()
+      if (isReady || calls.length === 0) continue
+      const changes = calls.flatMap(({ change }) => change ?? [])
+      if (changes.length === calls.length) session.abandon()
+      else if (!isLive && calls.some(isMisplaced)) session.withdraw()
+      if (calls.length === 0) for (const change of changes) session.adopt(change)
     }
   }
 

@@ -34,7 +34,7 @@ export function* changeSetting(talk: Conversation, { name }: CommandEntry, args:
   const others = (isTracking ? [...legs.main.values()] : legs.all()).filter(each => each !== leg)
   const live = others.filter(({ isReady }) => isReady)
   for (const each of others) if (!live.includes(each)) each.session.adopt(setting)
-  if (yield* repeatAt(talk, live, args)) output.reply(reply)
+  if (yield* repeatAt(talk, live, args, setting)) output.reply(reply)
 }
 
 /** The shards go on replying, or their sessions could not count requests. One judges the client's right. */

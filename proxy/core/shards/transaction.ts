@@ -8,6 +8,7 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
 import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from './errand.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
@@ -18,6 +19,8 @@ import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
 
 const DISCARD = Args.of('DISCARD')
 const UNWATCH = Args.of('UNWATCH')
+/** What both leave of a connection, once its transaction is gone. */
+const UNWATCHED: Notable = { number: -1, kind: 'transaction', name: 'UNWATCH', words: [], at: 0 }
 const ABORT = '-EXECABORT Transaction discarded because of previous errors.\r\n'
 /** So many requests, and so many of their bytes, go to a shard at a time. */
 const BATCH_STEPS = 8192
@@ -102,7 +105,7 @@ export class Transaction {
   private unwatch(except: Leg | null): void {
     const { legs } = this.talk
     for (const leg of legs.main.values())
-      if (leg !== except && leg.session.state.isWatching) legs.send(leg, UNWATCH)
+      if (leg !== except && leg.session.state.isWatching) legs.tell(leg, UNWATCH, UNWATCHED)
   }
 
   /** Serves this request, and those that have arrived after it, up to the end of the transaction. */
@@ -238,7 +241,7 @@ export class Transaction {
   private begin(leg: Leg, route: Call, begins: boolean): Call[] {
     const { caching, legs } = this.talk
     const isOpenThere = leg === this.leg && leg.session.isInMulti
-    if (!isOpenThere && this.leg?.session.isInMulti) legs.send(this.leg, DISCARD)
+    if (!isOpenThere && this.leg?.session.isInMulti) legs.tell(this.leg, DISCARD, UNWATCHED)
     this.leg = leg
     if (isOpenThere) return []
     if (caching !== null) legs.send(leg, caching)

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { A, B, C, start, stringsOf } from './start.ts'
 
-const { all, connect, move, scene, world } = start('cross-shard-writes yes')
+const { all, connect, move, proxy, scene, world } = start('cross-shard-writes yes')
 
 test('notifications about fields come from every shard', () => {
   const writer = connect('CONFIG SET notify-keyspace-events hT')
@@ -47,4 +47,40 @@ test('a watch that its user may not end does not stop a transaction that spans t
   move('f', scene.owner(B)!)
   expect(all(client, 'MULTI', 'INCR f', 'EXEC').at(-1)).toBe('*-1')
   expect(all(client, 'MULTI', `INCR {${B}}w`, `INCR {${A}}w`, 'EXEC').at(-1)).toBe('*2\r\n:1\r\n:1')
+})
+
+test('no client waits for a silent shard only to change a login, a watch or a transaction there', () => {
+  connect('ACL SETUSER reader on nopass ~* +get')
+  const trio = () =>
+    [
+      connect(`GET ${A}`, `GET ${B}`),
+      connect(`WATCH ${A}`, `GET ${B}`),
+      connect(`GET ${A}`, 'MULTI'),
+    ] as const
+  const goOn = ([user, watcher, writer]: ReturnType<typeof trio>): void => {
+    user.sendAtOnce(['AUTH reader x', `GET {${B}}none`])
+    watcher.sendAtOnce(['UNWATCH', `GET {${B}}none`])
+    writer.sendAtOnce([`GET {${B}}none`, 'EXEC'])
+  }
+  const repliesOf = (clients: ReturnType<typeof trio>) => clients.map(({ replies }) => replies.splice(0))
+  const expected = [
+    ['+OK', '$-1'],
+    ['+OK', '$-1'],
+    ['+QUEUED', '*1\r\n$-1'],
+  ]
+  const [early, late] = [trio(), trio()]
+  for (const { host } of scene.a) world.network.cut(host, proxy.host)
+  goOn(early)
+  world.runUntil(() => early.every(({ replies }) => replies.length === 2), 5000)
+  expect(repliesOf(early)).toEqual(expected)
+  goOn(late)
+  world.run(50)
+  expect(repliesOf(late)).toEqual(expected)
+
+  world.network.heal()
+  for (const [user, watcher, writer] of [early, late]) {
+    expect(user.ask(`DEL ${A}`)).toMatch(/^-NOPERM User reader/)
+    expect(writer.ask(`SET ${A} 1`)).toBe('+OK')
+    expect(all(watcher, 'MULTI', `INCR ${A}`, 'EXEC').at(-1)).toBe('*1\r\n:2')
+  }
 })
