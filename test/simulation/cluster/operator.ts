@@ -125,9 +125,11 @@ export class Operator {
       await sleep(START_MS)
       const [comer, leaver] = [newDisk, oldDisk].map(disk => servers.find(each => each.disk === disk))
       const home = comer && (leaver ?? this.grounds.homeOf(comer) ?? old)
-      if (home) await addReplica(op, { host: comer.host, port: PORT }, idOf(home))
+      // Until it has started on that disk, a machine has the ID of its former one.
+      if (home)
+        await addReplica(op, { host: comer.host, port: PORT }, leaver?.isReady === false ? id : idOf(home))
       newDisk = null
-      if (leaver) await removeNodes(op, [id])
+      if (leaver) await removeNodes(op, [id]).catch(error => this.setClocksAfter(error))
       const at = servers.findIndex(each => each.disk === oldDisk)
       if (at >= 0) servers.splice(at, 1)[0]!.kill()
       this.replacement = null
@@ -201,6 +203,14 @@ export class Operator {
     if (world.time.now - (this.ownerlessSince ?? world.time.now) < PATIENCE_MS) return false
     demand(this.grounds.isShardGone(), 'ownerless', () => `no node takes slot ${slot} for its own`)
     return true
+  }
+
+  /** No primary hands over to a server whose clock differs. The tool is then repeated. */
+  private setClocksAfter(error: Error): never {
+    if (!error.message.includes('First synchronize the clocks')) throw error
+    this.note('set-ntp')
+    for (const server of this.shards.servers) server.skewMs = 0
+    throw error
   }
 
   private note(step: Step): void {
