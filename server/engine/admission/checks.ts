@@ -57,6 +57,8 @@ export class Checks {
   /** The client's user may run the command, on its keys and channels. */
   permission(client: Client, entry: CommandEntry, args: Args, context?: DenialContext): string | null {
     if (!client.has(clientState.limited)) return null
+    // A proxy before shards sends it for its client.
+    if (entry.name === 'asking' && client.link?.isRouted) return null
     const { host, keyspace } = this.server
     const where = context ?? (client.has(clientState.multi) ? 'multi' : 'toplevel')
     const denied = denial(host.users, { client, entry, args, context: where, now: keyspace.state.now })
