@@ -1,5 +1,6 @@
 /* Requests that the proxy once took otherwise than one server does, and its own requests beside them. */
 import { expect, test } from 'vitest'
+import { idOf, slotOf } from '../cluster/shards.ts'
 import { A, B, C, start, stringsOf } from './start.ts'
 
 const { all, connect, move, proxy, scene, world } = start('cross-shard-writes yes')
@@ -83,4 +84,18 @@ test('no client waits for a silent shard only to change a login, a watch or a tr
     expect(writer.ask(`SET ${A} 1`)).toBe('+OK')
     expect(all(watcher, 'MULTI', `INCR ${A}`, 'EXEC').at(-1)).toBe('*1\r\n:2')
   }
+})
+
+test('a transaction with a query of all shards is refused before any of it has run', () => {
+  const replies = all(connect(), 'MULTI', `INCR {${A}}q`, 'TS.QUERYINDEX a=b', 'EXEC', `GET {${A}}q`)
+  expect(replies.slice(2).map(reply => reply.split(' ')[0])).toEqual(['-ERR', '-EXECABORT', '$-1'])
+})
+
+test('a user who may not run ASKING reads a key that has left an open slot', () => {
+  const [source, target, slot] = [scene.owner(C)!, scene.owner(A)!, slotOf(C)]
+  connect('ACL SETUSER plain on nopass ~* +@read', `SET {${C}}left 1`)
+  scene.demand(target, `CLUSTER SETSLOT ${slot} IMPORTING ${idOf(source)}`)
+  scene.demand(source, `CLUSTER SETSLOT ${slot} MIGRATING ${idOf(target)}`)
+  scene.demand(source, `MIGRATE ${target.host} 6379 {${C}}left 0 1000`)
+  expect(connect('AUTH plain x').ask(`GET {${C}}left`)).toBe('$1\r\n1')
 })

@@ -4,7 +4,12 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
+import {
+  isPlaced,
+  isPlaceless,
+  QUERY_OF_ALL,
+  redirectsTracking,
+} from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
@@ -54,8 +59,6 @@ const OF_DEPLOYMENT = new Set(
   wordsOf(`cluster asking replconf sync psync proxy quorum deployment site replicaof slaveof failover hotkeys
     memory|scan`),
 )
-const QUERY =
-  /^(ft\.(aggregate|hybrid|info|profile|search|spellcheck|tagvals)|ts\.(mget|mrange|mrevrange|queryindex))$/
 const NO_CLUSTER = /^#!.*[=,]no-cluster\b/
 
 export function spelling({ name }: Pick<CommandEntry, 'name'>): string {
@@ -146,7 +149,8 @@ export class Judge {
 /** The proxy gives it to one node, which asks the others. In a transaction or script that cannot wait. */
 function asksAllShards({ name }: CommandEntry, args: Args): boolean {
   return (
-    QUERY.test(name) || (/^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)]))
+    QUERY_OF_ALL.test(name) ||
+    (/^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)]))
   )
 }
 
