@@ -4,6 +4,7 @@
  * expectations are right.
  */
 import { afterAll, beforeEach, test } from 'vitest'
+import { unsharded } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 const OOM = "-OOM command not allowed when used memory > 'maxmemory'."
@@ -13,19 +14,25 @@ const ABORTED = '-EXECABORT Transaction discarded because of'
 const PREVIOUS = `${ABORTED} previous errors.`
 
 export function admission(subject: Subject): void {
-  const reset = () =>
-    subject.converse(`
-      > REPLICAOF NO ONE
-      +OK
+  const reset = async () => {
+    // The URL of shards refuses it, which would end every test before it begins.
+    if (!subject.isHoldfast || process.env.PROXY !== 'shards')
+      await subject.converse(`
+        > REPLICAOF NO ONE
+        +OK
+      `)
+    await subject.converse(`
       > CONFIG SET maxmemory 0 min-replicas-to-write 0 replica-serve-stale-data yes requirepass ""
       +OK
       > SET x 1
       +OK
     `)
+  }
   beforeEach(reset)
   afterAll(reset)
 
-  test('over maxmemory nothing is queued', () =>
+  // Before shards, the proxy refuses WATCH itself, and a transaction of several slots is queued only at EXEC.
+  unsharded('over maxmemory nothing is queued', () =>
     subject.converse(`
       > CONFIG SET maxmemory 1
       +OK
@@ -64,9 +71,10 @@ export function admission(subject: Subject): void {
       +OK
       a> QUIT
       +OK
-    `))
+    `),
+  )
 
-  test('maxmemory is lowered between queueing and EXEC', () =>
+  unsharded('maxmemory is lowered between queueing and EXEC', () =>
     subject.converse(`
       a> MULTI
       +OK
@@ -92,7 +100,8 @@ export function admission(subject: Subject): void {
       *2
       $1
       :0
-    `))
+    `),
+  )
 
   test('a replica without its link, which serves no stale data', () =>
     subject.converse(`
