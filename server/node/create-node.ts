@@ -177,6 +177,7 @@ export function createNode(
       return governs(set) ? (pairing.site?.tokenSet ?? set.id) : ''
     },
     historyId: () => replication.history.id,
+    inheritedId: () => replication.history.inheritedId,
   }
   const local: Local = {
     server,

@@ -15,6 +15,8 @@ export class History {
   secondId: string
   /** The first byte that the second ID does not cover, starting at one; -1 without a second ID. */
   secondOffset: number
+  /** The previous ID if its primary has handed over to this server, with all that it had; otherwise ''. */
+  inheritedId = ''
   /** Whether our data matches `id` and the log's end, so that a primary may continue from there. */
   known: boolean
   private readonly random: Random
@@ -38,6 +40,7 @@ export class History {
   /** Takes over the history of a primary after a full sync. */
   adopt(id: string): void {
     this.id = id
+    this.inheritedId = ''
     this.secondId = NO_ID
     this.secondOffset = -1
     this.known = true
@@ -46,6 +49,7 @@ export class History {
 
   /** Our history is a new one that branched off from history `id` at `offset`. */
   continueFrom(id: string, offset: number): void {
+    this.inheritedId = ''
     this.secondId = id
     this.secondOffset = offset + 1
   }

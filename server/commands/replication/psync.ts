@@ -90,6 +90,9 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
   }
   replication.wiring.failovers.planned()
   replication.promote()
+  const { history } = replication
+  // A forced failover does not wait for this server.
+  if (history.shares(args.text(1), args.integer(2))) history.inheritedId = history.secondId
   server.logger.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
   return true
 }

@@ -23,6 +23,8 @@ const SWEEP_S = 5
 interface Reign {
   setId(): string
   historyId(): string
+  /** That of the history before, if a handover has lost nothing of it; otherwise ''. */
+  inheritedId(): string
   /** Whether a replica of release 0.4.0 follows, which knows only the replies in trailers. */
   hasOlderReplica(): boolean
 }

@@ -76,7 +76,7 @@ export const rules: Rule[] = [
   ]),
   rule('a mark holds only in its sync set or history', 'an accepted loss closes it', SILENT, [
     FEED,
-    'scope !== this.setId && scope !== this.historyId',
+    '!isKnown',
     'false',
   ]),
   rule('an uncommitted message ends a mark', 'uncommitted messages is closed', SILENT, [

@@ -368,6 +368,20 @@ test('without quorum writes it outlasts a cut connection and a planned failover'
   expectHeard(client, 'message a 1', 'message a 2')
 })
 
+test('without quorum writes it outlasts a second planned failover that its proxy has missed', () => {
+  const it = start('no')
+  const client = it.connect('SUBSCRIBE a')
+  it.deafen(it.servers.slice(1))
+  it.handOver()
+  it.publish('a 1')
+  it.deployment.command(it.deployment.sentinels[0], 'SENTINEL FAILOVER m')
+  it.deafen()
+  it.world.run(1500)
+  it.publish('a 2')
+  it.heal()
+  expectHeard(client, 'message a 1', 'message a 2')
+})
+
 test('without quorum writes any other failover closes it', () => {
   const it = start('no')
   const client = it.connect('SUBSCRIBE a')

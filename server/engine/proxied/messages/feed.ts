@@ -4,7 +4,8 @@
  * from the mark and the count. Each change of the subscriptions begins with a mark.
  *
  * A mark is `scope:number:notifies`. If messages wait for a quorum, the scope is the sync set, whose later
- * leaders all have them. Otherwise it is the history of the log, which ends with its primary.
+ * leaders all have them. Otherwise it is the history of the log, which ends with its primary, or with
+ * the server to which that has handed over.
  */
 import { latin1Bytes } from '../../../../shared/bytes/text.ts'
 import { type Client, clientState, type MessageFeed } from '../../../../shared/client/client.ts'
@@ -75,7 +76,8 @@ export class Feed implements MessageFeed, Follower {
     this.marked = wish.mark
     this.isMarkConfirmed = scope === this.setId
     links.feeds.subscribers.add(this)
-    if (scope !== this.setId && scope !== this.historyId) this.break('the primary may have lost messages')
+    const isKnown = [this.setId, this.historyId, links.reign.inheritedId()].includes(scope!)
+    if (!isKnown) this.break('the primary may have lost messages')
     else if ((notifies === '1' || server.notifications.isOn) && mayBeNotified(client))
       this.break('keyspace notifications are not kept')
     else if (replay.isLost) this.break(NOT_KEPT)
