@@ -52,7 +52,8 @@ export class SharedState {
   private blankSince = 0
   private isUnsaved = false
   private isLoaded = false
-  private wasReplica = false
+  /** As a primary it is a successor, and no server that has lost its disk. */
+  private wouldSucceed = false
   /** The ledger may have changes that were undone, as after a full sync. */
   private isSuperseded = false
 
@@ -99,9 +100,10 @@ export class SharedState {
     return null
   }
 
-  /** The data is loaded. */
-  start(): void {
+  /** The data is loaded. A member of a sync set that has kept it leads again only if it is elected. */
+  start(isMember: boolean): void {
     this.isLoaded = true
+    this.wouldSucceed = isMember && this.server.replicationLog.end > 0
     this.noteRole()
     this.saveNow()
   }
@@ -123,7 +125,7 @@ export class SharedState {
   /** A replica that has its data can be promoted without ever having had a link, as after a restart. */
   private noteRole(): void {
     const hasData = this.server.replicationLog.end > 0
-    this.wasReplica ||= this.local.replication.linkUp() || (this.isReplica && hasData)
+    this.wouldSucceed ||= this.local.replication.linkUp() || (this.isReplica && hasData)
   }
 
   /** A crash can leave a replica's state file with a change that its log has lost. */
@@ -318,7 +320,7 @@ export class SharedState {
   private log(): void {
     const { server, unlogged } = this
     const { metadata } = server
-    const announces = this.wasReplica && metadata.get('setting', PROMOTED) === undefined
+    const announces = this.wouldSucceed && metadata.get('setting', PROMOTED) === undefined
     if (unlogged.size === 0 && !announces) return
     // A transaction may begin a pause itself, and its reply counts on the log.
     const { inTransaction } = this.local.replication.wiring.engine.propagation

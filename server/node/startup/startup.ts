@@ -67,7 +67,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
     return ports.process.exit(1)
   }
   parts.turns.begin()
-  parts.sharing?.state.start()
+  parts.sharing?.state.start(parts.quorum.governs)
   parts.quorum.start(parts.persistence.startedFromSnapshot)
   parts.deployment.review()
   parts.pairing.site?.review()

@@ -234,6 +234,24 @@ test('a change waits for the quorum, and is undone if it has none', () => {
   expect(a.log.find(line => line.includes('so they are undone'))).toMatch(/user lost/)
 })
 
+test('it is undone too if the next leader has restarted before it logged anything', () => {
+  const { trio, world, servers, a, b, ask } = scene('quorum-writes receipt')
+  ask(a, 'SET k v')
+  const client = connect(world, a)
+  trio.isolate(a)
+  client.send('ACL SETUSER lost')
+  world.runUntil(() => client.isClosed)
+  trio.when(b, 'elected as the leader', () => b.kill())
+  ask(b, 'REPLICAOF NO ONE')
+  world.runUntil(() => !b.isRunning)
+  restart(world, b, config => config.replace(/^replicaof.*/m, ''))
+  trio.until(b, 'state', 'leader')
+  world.network.heal()
+  world.runUntil(() => a.node.replication.linkUp())
+  world.run(200)
+  expect(knows(servers, 'lost')).toEqual([false, false, false])
+})
+
 test('with appendfsync always a confirmed change outlasts the power', () => {
   const { world, a } = scene('appendfsync always')
   admin(world, a, 'CONFIG SET timeout 50 tcp-keepalive 60')
