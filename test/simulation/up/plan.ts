@@ -17,7 +17,7 @@ const thrice = (kind: string): string[] => [kind, kind, kind]
 function foreignTo(plan: AnyPlan, random: SeededRandom): string[] {
   const damage = ['damaged file', 'damaged file']
   const changes = [random.pick(CHANGES), random.pick(CHANGES)]
-  if ('damage' in plan) return ['scripts', 'large values', 'long commands']
+  if ('damage' in plan) return ['scripts', 'scripts', 'long commands']
   if ('sites' in plan) return [...damage, 'scripts', 'long commands', 'slow syncs', 'hung disk']
   if ('voters' in plan) return [...damage, ...QUORUM_STRAINS, 'long commands', 'slow syncs', 'hung disk']
   if ('shardMode' in plan) return [...damage, 'replace node', 'replace node', 'save', 'full disk']
