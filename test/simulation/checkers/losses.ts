@@ -41,7 +41,8 @@ export class Losses {
   accepted(now: number, members: readonly Machine[], disks: readonly VirtualDisk[]): void {
     this.from ??= now
     for (const disk of disks) if (!members.some(member => member.disk === disk)) this.damaged(disk)
-    const left = new Set(members.flatMap(member => this.heldBy(member)))
+    // A machine that has not started on its new disk still shows the data of its last process.
+    const left = new Set(members.flatMap(member => (disks.includes(member.disk) ? this.heldBy(member) : [])))
     const copies = disks.flatMap(disk => [...(this.exposed.get(disk) ?? [])])
     for (const [element, { length }] of Map.groupBy(copies, each => each))
       if (length >= MAJORITY_MIN && !left.has(element)) this.elements.add(element)
