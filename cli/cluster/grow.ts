@@ -36,7 +36,7 @@ import { type Moving, resharding } from './reshard.ts'
 import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
 
 /** The directives that a new shard needs if the others have them. */
-const LACKS = {
+const NEEDED = {
   'shared-config': { off: 'no', without: 'the same users' },
   'backup-to': { off: '', without: 'backups' },
 }
@@ -150,11 +150,11 @@ async function refuseUnequipped(
   model: ClusterNode,
   nodes: readonly ClusterNode[],
 ): Promise<void> {
-  const read = (node: ClusterNode): Promise<Fields> => directivesOf(op, node, ...Object.keys(LACKS))
+  const read = (node: ClusterNode): Promise<Fields> => directivesOf(op, node, ...Object.keys(NEEDED))
   const wanted = await read(model)
   for (const node of nodes) {
     const own = await read(node)
-    const lacking = Object.entries(LACKS).filter(
+    const lacking = Object.entries(NEEDED).filter(
       ([name, { off }]) => own[name] === off && (wanted[name] ?? off) !== off,
     )
     if (lacking.length === 0) continue
