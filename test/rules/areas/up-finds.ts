@@ -19,6 +19,8 @@ export const rules: Rule[] = [
     "a proxy's subscriber outlasts a handover of whose end the sentinel hears first",
     /the closed connections: .*missed-messages/,
     ['server/engine/host.ts', 'isBySentinel && isHandingOver', 'false'],
+    // As with a successor of release 0.5.0, which takes no mark of the history before.
+    ['server/commands/replication/psync.ts', 'history.inheritedId = history.secondId', 'void 0'],
   ),
   mend('a server that gets no backup mark repairs its backup.state', /the damage/, [
     'server/backup/backups.ts',
