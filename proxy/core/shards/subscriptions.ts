@@ -5,14 +5,13 @@
  */
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
+import { mayBeNotified } from '../../../shared/pubsub/notified.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import { isErrorReply, THIS_SHARD } from './call.ts'
 import { ask, type Conversation, type Errand, refuse, repeatAt, textOf, wordsOf } from './errand.ts'
 import type { Leg } from './leg.ts'
 import { elementsOf } from './merge.ts'
-
-const OF_NOTIFICATIONS = ['__keyspace@', '__keyevent@', '__subkeyspace', '__subkeyevent@']
 
 export class Subscriptions {
   /** The leg with its channels and patterns, if it has any. */
@@ -136,11 +135,4 @@ export class Subscriptions {
     const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`
     output.confirm(`${state.isResp3 ? '>' : '*'}3\r\n${bulk(kind)}${bulk(name)}:${count}\r\n`)
   }
-}
-
-function mayBeNotified(name: string, isPattern: boolean): boolean {
-  const literal = isPattern ? name.split(/[*?[\\]/, 1)[0]! : name
-  return OF_NOTIFICATIONS.some(
-    each => literal.startsWith(each) || (literal !== name && each.startsWith(literal)),
-  )
 }

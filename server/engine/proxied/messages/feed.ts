@@ -14,7 +14,7 @@ import { type Listening, NOTES } from '../../../../shared/resp/proxy-messages.ts
 import type { Server } from '../../server.ts'
 import type { ProxyLinks } from '../proxy-links.ts'
 import type { Follower } from './feeds.ts'
-import { mayBeNotified } from './interest.ts'
+import { mayGetNotifications } from './interest.ts'
 import { Replay, type Workshop } from './replay.ts'
 
 const { noscript } = flagBit
@@ -78,7 +78,7 @@ export class Feed implements MessageFeed, Follower {
     links.feeds.subscribers.add(this)
     const isKnown = [this.setId, this.historyId, links.reign.inheritedId()].includes(scope!)
     if (!isKnown) this.break('the primary may have lost messages')
-    else if ((notifies === '1' || server.notifications.isOn) && mayBeNotified(client))
+    else if ((notifies === '1' || server.notifications.isOn) && mayGetNotifications(client))
       this.break('keyspace notifications are not kept')
     else if (replay.isLost) this.break(NOT_KEPT)
     return true

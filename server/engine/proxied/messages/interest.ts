@@ -2,10 +2,9 @@
 import { matchGlob } from '../../../../shared/bytes/glob.ts'
 import { latin1, latin1Bytes } from '../../../../shared/bytes/text.ts'
 import type { Client } from '../../../../shared/client/client.ts'
+import { mayBeNotified } from '../../../../shared/pubsub/notified.ts'
 import { MESSAGE, PMESSAGE, SMESSAGE } from '../../../../shared/pubsub/pubsub.ts'
 import type { Message } from '../../../log/message-log.ts'
-
-const OF_NOTIFICATIONS = ['__keyspace@', '__keyevent@', '__subkeyspace', '__subkeyevent@']
 
 export class Interest {
   /** See `keyOf`. */
@@ -45,11 +44,9 @@ export function keyOf({ channel, isSharded }: Message): string {
   return (isSharded ? 's' : 'c') + latin1(channel)
 }
 
-/** Whether a keyspace notification could reach it. A pattern is judged by what precedes its wildcards. */
-export function mayBeNotified({ channels, patterns }: Client): boolean {
-  const starts = [...(patterns ?? [])].map(pattern => pattern.split(/[*?[\\]/, 1)[0]!)
-  const names = [...(channels ?? []), ...starts]
-  return OF_NOTIFICATIONS.some(
-    prefix => names.some(name => name.startsWith(prefix)) || starts.some(start => prefix.startsWith(start)),
+export function mayGetNotifications({ channels, patterns }: Client): boolean {
+  return (
+    [...(channels ?? [])].some(name => mayBeNotified(name, false)) ||
+    [...(patterns ?? [])].some(name => mayBeNotified(name, true))
   )
 }
