@@ -1,8 +1,8 @@
 /** What a client has set on its connection, as far as the replies show, and how to set it on another. */
-import type { Args } from '../../shared/resp/args.ts'
+import { type Args, keywordOf } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import { Holdings } from './holdings.ts'
-import { keywordOf, type Notable } from './notable.ts'
+import type { Notable } from './notable.ts'
 
 /** The most that is kept of a client's scripts; the oldest go first. */
 const SCRIPTS_MAX = 256

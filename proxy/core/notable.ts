@@ -1,6 +1,5 @@
 /** The few requests that a proxy has to understand. It only counts the others. */
-import { upperCase } from '../../shared/bytes/ascii.ts'
-import type { Args } from '../../shared/resp/args.ts'
+import { type Args, keywordOf } from '../../shared/resp/args.ts'
 
 /**
  * - `setting`, `subscription`, `transaction`: they change the state of the connection
@@ -63,11 +62,6 @@ export function kindOf(args: Args): Kind | undefined {
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SLOTS')) return 'setting'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SCRIPT')) return undefined
   return KINDS.get(name)
-}
-
-/** As `Args.keyword`. A proxy that read a request otherwise than its server would repeat something else. */
-export function keywordOf(word: string): string {
-  return upperCase(word.split('\0', 1)[0]!)
 }
 
 /** For a request of CLIENT. */

@@ -208,7 +208,6 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const { hub, secret } = this
     if (this.phase !== 'parked' || hub.primary === null) return
     const [user, password] = hub.ports.logins().server
-    const loginAgeMs = this.relay?.loginAgeMs
     const wish = {
       ...this.outcomes.question(),
       ...this.replies.lastWrite,
@@ -217,8 +216,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       deployment: hub.deploymentId || undefined,
       shard: hub.id,
       clientId: this.relay?.clientId ?? this.state.holdings.clientId,
-      isLoggedInElsewhere: this.relay === null ? undefined : loginAgeMs !== undefined,
-      loginAgeMs,
+      loginAgeMs: this.relay?.loginAgeMs,
       tag: this.suspects.tag,
       secret,
       user,

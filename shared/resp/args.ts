@@ -10,6 +10,11 @@ import { parseDouble } from '../bytes/double.ts'
 import { parseInt64, parseSafeInteger } from '../bytes/integer.ts'
 import { equalBytes, latin1, writeLatin1 } from '../bytes/text.ts'
 
+/** The keyword that a server takes this word for. */
+export function keywordOf(word: string): string {
+  return upperCase(word.split('\0', 1)[0]!)
+}
+
 /** Positions of the arguments of one request inside `buf`. `argc` counts the command name. */
 export class Args {
   buf: Uint8Array
@@ -101,8 +106,7 @@ export class Args {
     if (len === 0) return ''
     const off = this.off[i]!
     const slot = (len * 37 + this.buf[off]! * 11 + this.buf[off + len - 1]!) & 255
-    if (!this.is(i, recentKeywords[slot]!))
-      recentKeywords[slot] = upperCase(this.text(i, KEYWORD_MAX).split('\0', 1)[0]!)
+    if (!this.is(i, recentKeywords[slot]!)) recentKeywords[slot] = keywordOf(this.text(i, KEYWORD_MAX))
     return recentKeywords[slot]!
   }
 

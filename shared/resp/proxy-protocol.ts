@@ -34,9 +34,7 @@ export interface Attachment {
   readonly clientId: number
   /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */
   readonly names: Readonly<Record<string, readonly string[]>>
-  /** Another shard has this client logged in, so its password holds even if it has been removed since. */
-  readonly isLoggedInElsewhere?: boolean | undefined
-  /** If so, how long ago it has given that password. */
+  /** The age of the client's login at another shard, whose password holds even if it has been removed. */
   readonly loginAgeMs?: number | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean

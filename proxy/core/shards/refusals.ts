@@ -1,7 +1,6 @@
 /** What is refused before shards although its route does not say so. `holdfast check` judges by it too. */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
-import type { Args } from '../../../shared/resp/args.ts'
-import { keywordOf } from '../notable.ts'
+import { type Args, keywordOf } from '../../../shared/resp/args.ts'
 import { wordsOf } from './errand.ts'
 
 /** These go to one node, which asks the others. In a transaction or script, it could not wait for them. */

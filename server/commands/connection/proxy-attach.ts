@@ -260,8 +260,8 @@ function introduce(ctx: NodeContext, wish: Attachment, link: ProxyLink): void {
   const field = server.store.text('tls-auth-clients-user')
   if (mayVouch && field !== 'off') logInByCertificate(client, host.users, names[field] ?? [], now)
   link.isBelieved = isBelieved
-  if (mayVouch && wish.isLoggedInElsewhere === true)
-    link.vouchedLoginAt = server.keyspace.state.steadyNow - (wish.loginAgeMs ?? 0)
+  if (mayVouch && wish.loginAgeMs !== undefined)
+    link.vouchedLoginAt = server.keyspace.state.steadyNow - wish.loginAgeMs
 }
 
 function mayRun({ client, host }: NodeContext, name: string): boolean {
