@@ -31,6 +31,8 @@ export type Route =
   | 'any'
   /** To the shard of slot 0, because its users have to meet in one place. */
   | 'first'
+  /** As these two, but that shard asks the others, for which a transaction or script could not wait. */
+  | `query:${'any' | 'first'}`
   /** It is about one node, and is refused. */
   | 'node'
   /** It changes the connection, whose state the proxy keeps. */

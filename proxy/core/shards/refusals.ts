@@ -3,13 +3,8 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { type Args, keywordOf } from '../../../shared/resp/args.ts'
 import { wordsOf } from './errand.ts'
 
-/** These go to one node, which asks the others. In a transaction or script, it could not wait for them. */
-export const QUERY_OF_ALL: RegExp =
-  /^(ft\.(aggregate|hybrid|info|profile|search|spellcheck|tagvals)|ts\.(mget|mrange|mrevrange|queryindex))$/
-
 /** It may be in a transaction of any slot. */
 export function isPlaceless({ name, route }: CommandEntry, args: Args): boolean {
-  if (QUERY_OF_ALL.test(name)) return false
   // A server would refuse another database only at EXEC, and run the rest in database 0.
   return /^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === 0)
 }

@@ -209,8 +209,10 @@ function plainSlotOf(entry: CommandEntry | null, args: Args): number {
     case 'keys':
       return slotOfKeys(entry!, args)
     case 'any':
+    case 'query:any':
       return ANY_SLOT
     case 'first':
+    case 'query:first':
       return 0
     case 'channel':
       return slotOfArgument(args, 1)

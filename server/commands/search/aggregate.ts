@@ -14,6 +14,6 @@ export const ftAggregate = searchCommand({
     '[cursor=(WITHCURSOR [COUNT read-size:integer] [MAXIDLE idle-time:integer])] ' +
     '[PARAMS (nargs:integer (parameter value)...)] [DIALECT dialect:integer]',
   flags: ['readonly'],
-  route: 'first',
+  route: 'query:first',
   run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.AGGREGATE', args),
 })

@@ -12,7 +12,7 @@ export const ftHybrid = searchCommand({
     '[COMBINE (method=(RRF|LINEAR) count:integer [option...])] [NOSORT] [step...] ' +
     'PARAMS (nargs:integer (parameter value)...) [TIMEOUT timeout:integer]',
   flags: ['readonly'],
-  route: 'first',
+  route: 'query:first',
   tips: ['nondeterministic_output'],
   run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.HYBRID', args),
 })

@@ -6,20 +6,10 @@ import { isReplayed } from '../../search/stored.ts'
 import { checkRequestSize } from '../../search/words.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
-const QUERIES = [
-  'FT.AGGREGATE',
-  'FT.HYBRID',
-  'FT.INFO',
-  'FT.PROFILE',
-  'FT.SEARCH',
-  'FT.SPELLCHECK',
-  'FT.TAGVALS',
-]
-
 export function inCluster(definition: Command<NodeContext>): Command<NodeContext> {
   const command: Command<NodeContext> = definition.keys ? definition : { route: 'any', ...definition }
-  const { name, run } = command
-  const isQuery = QUERIES.includes(name)
+  const { name, route, run } = command
+  const isQuery = route?.startsWith('query:')
   if (run === undefined || !(isQuery || changesDefinitions(command))) return command
   return {
     ...command,

@@ -8,6 +8,7 @@ export const ftInfo = searchCommand({
   complexity: 'O(F) for F fields, and O(N) for N documents if the user may not read all keys.',
   syntax: 'index',
   flags: ['readonly'],
+  route: 'query:any',
   run(ctx, args, search) {
     const { describeIndex, writeDescription } = search.code
     const index = search.indexes.get(args.text(1), 'Unknown index name')

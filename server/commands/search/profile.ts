@@ -7,7 +7,7 @@ export const ftProfile = searchCommand({
   complexity: 'That of the query.',
   syntax: 'index kind=(SEARCH|AGGREGATE|HYBRID) [LIMITED] QUERY query [option...]',
   flags: ['readonly'],
-  route: 'first',
+  route: 'query:first',
   tips: ['nondeterministic_output'],
   run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.PROFILE', args),
 })

@@ -13,5 +13,6 @@ export const ftSearch = searchCommand({
     '[LANGUAGE language] [SCORER scorer] [SORTBY (sortby order=[ASC|DESC])] ' +
     '[LIMIT (offset:integer num:integer)] [PARAMS (nargs:integer (name value)...)] [DIALECT dialect:integer]',
   flags: ['readonly'],
+  route: 'query:any',
   run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.SEARCH', args),
 })

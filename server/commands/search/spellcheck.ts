@@ -9,5 +9,6 @@ export const ftSpellcheck = searchCommand({
     'index query [DISTANCE distance:integer] [TERMS (inclusion=(INCLUDE|EXCLUDE) dictionary)] ' +
     '[DIALECT dialect:integer]',
   flags: ['readonly'],
+  route: 'query:any',
   run: (ctx, args, search) => search.code.queryLocally(search, ctx, 'FT.SPELLCHECK', args),
 })

@@ -10,6 +10,7 @@ export const ftTagvals = searchCommand({
   complexity: 'O(N) for N tags.',
   syntax: 'index field',
   flags: ['readonly'],
+  route: 'query:any',
   categories: ['@dangerous'],
   run(ctx, args, search) {
     const { fieldNamed, tagValues } = search.code

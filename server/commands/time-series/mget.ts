@@ -8,7 +8,7 @@ export const tsMget = seriesCommand({
   complexity: `${MATCHING_COMPLEXITY}.`,
   syntax: `[LATEST] ${SHOWN_SYNTAX} FILTER matcher...`,
   flags: ['readonly'],
-  route: 'any',
+  route: 'query:any',
   run(ctx, args) {
     ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MGET', args)
   },

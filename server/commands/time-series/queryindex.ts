@@ -8,7 +8,7 @@ export const tsQueryindex = seriesCommand({
   complexity: `${MATCHING_COMPLEXITY}.`,
   syntax: 'matcher...',
   flags: ['readonly'],
-  route: 'any',
+  route: 'query:any',
   run(ctx, args) {
     ctx.node.lazyCode.series().runByLabels(ctx, 'TS.QUERYINDEX', args)
   },

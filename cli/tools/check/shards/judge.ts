@@ -4,12 +4,7 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import {
-  isPlaced,
-  isPlaceless,
-  QUERY_OF_ALL,
-  redirectsTracking,
-} from '../../../../proxy/core/shards/refusals.ts'
+import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
@@ -147,9 +142,9 @@ export class Judge {
 }
 
 /** The proxy gives it to one node, which asks the others. In a transaction or script that cannot wait. */
-function asksAllShards({ name }: CommandEntry, args: Args): boolean {
+function asksAllShards({ name, route }: CommandEntry, args: Args): boolean {
   return (
-    QUERY_OF_ALL.test(name) ||
+    route?.startsWith('query:') ||
     (/^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)]))
   )
 }
