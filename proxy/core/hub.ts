@@ -47,7 +47,8 @@ export interface Relay {
   readonly cuts: number[]
   /** For CLIENT ID, which is the same at all shards; 0 for any. */
   readonly clientId: number
-  /** See `Attachment`; undefined unless another shard has the client logged in. */
+  /** See `Attachment` for these two. */
+  readonly isMirror: boolean
   readonly loginAgeMs: number | undefined
   /** These have not run, and nor will an open transaction. @param redirect the server's error, or '' */
   withdrawn(requests: Args[], redirect: string): void

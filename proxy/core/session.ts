@@ -216,6 +216,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
       deployment: hub.deploymentId || undefined,
       shard: hub.id,
       clientId: this.relay?.clientId ?? this.state.holdings.clientId,
+      isMirror: this.relay?.isMirror,
       loginAgeMs: this.relay?.loginAgeMs,
       tag: this.suspects.tag,
       secret,

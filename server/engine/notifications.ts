@@ -49,14 +49,14 @@ export class Notifications implements KeyNotices {
 
   publish(event: string, db: number, key: Uint8Array): void {
     const name = latin1Bytes(event)
-    if (this.toKeys) this.pubsub.publish(Buffer.concat([latin1Bytes(`__keyspace@${db}__:`), key]), name)
-    if (this.toEvents) this.pubsub.publish(latin1Bytes(`__keyevent@${db}__:${event}`), key)
+    if (this.toKeys) this.pubsub.notify(Buffer.concat([latin1Bytes(`__keyspace@${db}__:`), key]), name)
+    if (this.toEvents) this.pubsub.notify(latin1Bytes(`__keyevent@${db}__:${event}`), key)
   }
 
   publishFields(event: string, db: number, key: Uint8Array, fields: readonly Uint8Array[]): void {
     const { toFields } = this
     const send = (kind: string, channel: readonly Part[], message: readonly Part[]): void => {
-      this.pubsub.publish(joined([`__${kind}@${db}__:`, ...channel]), joined(message))
+      this.pubsub.notify(joined([`__${kind}@${db}__:`, ...channel]), joined(message))
     }
     const list = joined(fields.flatMap((field, i) => [`${i === 0 ? '' : ','}${field.length}:`, field]))
     if (toFields.includes('S')) send('subkeyspace', [key], [`${event}|`, list])

@@ -109,6 +109,8 @@ export interface ProxiedClient {
   readonly isBelieved: boolean
   /** Whether the proxy routes the client's requests among shards, so that this connection has only some. */
   readonly isRouted: boolean
+  /** Whether such a proxy wants only keyspace notifications for its subscriptions. */
+  readonly isMirror: boolean
   /** The slots that such a proxy takes for this shard's, as in PROXY SLOTS. */
   expectedSlots: string
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */

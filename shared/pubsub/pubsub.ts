@@ -11,6 +11,7 @@ import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 
+type Kind = 'plain' | 'numbered' | 'notification'
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
@@ -91,12 +92,21 @@ export class PubSub {
    * of receivers. `isNumbered`: another server may have to finish this, so the patterns are taken in order.
    */
   publish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
+    return this.spread(channel, message, isNumbered ? 'numbered' : 'plain')
+  }
+
+  /** Publishes a keyspace notification. */
+  notify(channel: Uint8Array, message: Uint8Array): void {
+    this.spread(channel, message, 'notification')
+  }
+
+  private spread(channel: Uint8Array, message: Uint8Array, kind: Kind): number {
     let receivers = 0
     const name = latin1(channel)
     this.listeners.get(name)?.(message)
     const subscribers = this.channels.get(name)
     if (subscribers !== undefined) {
-      this.deliver(subscribers, [MESSAGE, channel, message], isNumbered)
+      this.deliver(subscribers, [MESSAGE, channel, message], kind)
       receivers += subscribers.size
     }
     let matching: Pattern[] | null = null
@@ -107,9 +117,9 @@ export class PubSub {
       else matching.push(pattern)
     }
     if (matching === null) return receivers
-    if (isNumbered && matching.length > 1) matching.sort((a, b) => (a.name < b.name ? -1 : 1))
+    if (kind === 'numbered' && matching.length > 1) matching.sort((a, b) => (a.name < b.name ? -1 : 1))
     for (const pattern of matching) {
-      this.deliver(pattern.subscribers, [PMESSAGE, pattern.bytes, channel, message], isNumbered)
+      this.deliver(pattern.subscribers, [PMESSAGE, pattern.bytes, channel, message], kind)
       receivers += pattern.subscribers.size
     }
     return receivers
@@ -119,7 +129,7 @@ export class PubSub {
   spublish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
     const subscribers = this.shardChannels.get(latin1(channel))
     if (subscribers === undefined) return 0
-    this.deliver(subscribers, [SMESSAGE, channel, message], isNumbered)
+    this.deliver(subscribers, [SMESSAGE, channel, message], isNumbered ? 'numbered' : 'plain')
     return subscribers.size
   }
 
@@ -159,11 +169,13 @@ export class PubSub {
     this.clients.queue(client, bytes)
   }
 
-  private deliver(subscribers: Set<Client>, parts: Uint8Array[], isNumbered: boolean): void {
+  private deliver(subscribers: Set<Client>, parts: Uint8Array[], kind: Kind): void {
     const bytes = encodeArray(parts)
     const share = this.clients.shareOf(bytes, subscribers.size)
     for (const client of subscribers) {
-      if (client.link?.feed?.admits(isNumbered) === false) continue
+      const { link } = client
+      if (link?.isMirror ? kind !== 'notification' : link?.feed?.admits(kind === 'numbered') === false)
+        continue
       bytes[0] = client.resp3 ? PUSH : ARRAY
       if (share === null) this.clients.queue(client, bytes)
       else this.clients.queueShared(client, bytes, share)

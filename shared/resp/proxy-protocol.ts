@@ -34,6 +34,8 @@ export interface Attachment {
   readonly clientId: number
   /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */
   readonly names: Readonly<Record<string, readonly string[]>>
+  /** Its subscriptions get only keyspace notifications; another shard sends the published messages. */
+  readonly isMirror?: boolean | undefined
   /** The age of the client's login at another shard, whose password holds even if it has been removed. */
   readonly loginAgeMs?: number | undefined
   /** These two can only take rights away. */

@@ -171,8 +171,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
       this.output.push(INVALIDATE_ALL, 0, INVALIDATE_ALL.length)
   }
 
-  pushed(leg: Leg, buf: Uint8Array, from: number, to: number): void {
-    if (this.traffic.subscriptions.admits(leg, buf, from, to)) this.output.push(buf, from, to)
+  pushed(buf: Uint8Array, from: number, to: number): void {
+    this.output.push(buf, from, to)
   }
 
   withdrawn(calls: readonly Call[], redirect: string): void {

@@ -15,7 +15,7 @@ import type { ClusterShard } from './slot-map.ts'
 export interface LegEvents {
   /** A piece of the call's reply; the last if it `isAnswered`. */
   replied(call: Call, buf: Uint8Array, from: number, to: number): void
-  pushed(leg: Leg, buf: Uint8Array, from: number, to: number): void
+  pushed(buf: Uint8Array, from: number, to: number): void
   withdrawn(calls: readonly Call[], redirect: string): void
   left(leg: Leg, ending: Ending): void
   /** Whether it has to stop reading from its server. */
@@ -30,6 +30,7 @@ export class Leg implements Peer, Relay {
   readonly shard: ClusterShard
   readonly session: Session
   readonly clientId: number
+  readonly isMirror: boolean
   readonly cuts: number[] = []
   /** Those in flight. */
   readonly calls: Call[] = []
@@ -43,9 +44,16 @@ export class Leg implements Peer, Relay {
   private isClosed = false
   private readonly events: LegEvents
 
-  constructor(shard: ClusterShard, identity: Identity, clientId: number, events: LegEvents) {
+  constructor(
+    shard: ClusterShard,
+    identity: Identity,
+    clientId: number,
+    isMirror: boolean,
+    events: LegEvents,
+  ) {
     this.shard = shard
     this.clientId = clientId
+    this.isMirror = isMirror
     this.events = events
     this.session = new Session(shard, this, identity, this)
   }
@@ -85,7 +93,7 @@ export class Leg implements Peer, Relay {
     let at = start
     for (let i = 0; i < cuts.length && !this.isClosed; i++) {
       const cut = cuts[i]!
-      if (cut < 0) events.pushed(this, buf, at, start - cut)
+      if (cut < 0) events.pushed(buf, at, start - cut)
       else {
         const call = calls.shift()!
         call.isAnswered = true

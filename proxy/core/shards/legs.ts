@@ -1,6 +1,6 @@
 /**
  * The legs of one client, which are opened at their first use, and the rule for what may be in flight on them
- * together. A client has a second leg at a shard for its subscriptions, which must outlast a redirect.
+ * together. A client has further legs at a shard for its subscriptions, which must outlast a redirect.
  */
 import { Args } from '../../../shared/resp/args.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
@@ -37,6 +37,7 @@ export interface Shards {
 export class Legs {
   readonly main: Map<ClusterShard, Leg> = new Map()
   readonly side: Map<ClusterShard, Leg> = new Map()
+  readonly mirrors: Map<ClusterShard, Leg> = new Map()
   /** Those that do not read from their servers. */
   readonly stopped: Set<Leg> = new Set()
   inFlight = 0
@@ -60,7 +61,7 @@ export class Legs {
   }
 
   all(): Leg[] {
-    return [...this.main.values(), ...this.side.values()]
+    return [...this.main.values(), ...this.side.values(), ...this.mirrors.values()]
   }
 
   at(shard: ClusterShard): Leg {
@@ -72,9 +73,13 @@ export class Legs {
     return this.side.get(shard) ?? this.open(shard, this.side)
   }
 
+  mirror(shard: ClusterShard): Leg {
+    return this.mirrors.get(shard) ?? this.open(shard, this.mirrors)
+  }
+
   private open(shard: ClusterShard, legs: Map<ClusterShard, Leg>): Leg {
     const isMain = legs === this.main
-    const leg = new Leg(shard, this.identity, isMain ? this.clientId : 0, this.events)
+    const leg = new Leg(shard, this.identity, isMain ? this.clientId : 0, legs === this.mirrors, this.events)
     leg.session.state.inherit(this.state, isMain)
     legs.set(shard, leg)
     shard.begin(leg.session)
@@ -169,7 +174,8 @@ export class Legs {
   }
 
   drop(leg: Leg): void {
-    for (const legs of [this.main, this.side]) if (legs.get(leg.shard) === leg) legs.delete(leg.shard)
+    for (const legs of [this.main, this.side, this.mirrors])
+      if (legs.get(leg.shard) === leg) legs.delete(leg.shard)
     if (leg === this.last) this.last = null
     this.stopped.delete(leg)
     for (const call of leg.calls.splice(0)) this.landed(call)

@@ -70,7 +70,7 @@ function* runGroups(talk: Conversation, groups: readonly [number, Piece[]][]): E
       const calls = sent[i]!
       const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
       if (withdrawn !== undefined) return [{ route: withdrawn, pieces }]
-      // A watch that the user had no right to end has ended now.
+      // A watch that UNWATCH has not ended, because that is renamed, has ended now.
       if (isNull(calls.at(-1)!.reply)) return [{ route: new Call(calls[0]!.slot), pieces }]
       // The group was refused, and its requests get the cause.
       const error = calls.map(({ reply }) => reply).find(isErrorReply)

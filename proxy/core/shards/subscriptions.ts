@@ -1,7 +1,7 @@
 /**
  * A client's subscriptions. Publishers and subscribers meet at the shard of slot 0, which keeps messages in
  * order and counts them as one server does. What may be a keyspace notification is also subscribed to at the
- * other shards, the *mirrors*. A shard channel belongs to its slot.
+ * other shards, by *mirrors*: legs that get no published message. A shard channel belongs to its slot.
  */
 import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
@@ -11,7 +11,7 @@ import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import { isErrorReply, THIS_SHARD } from './call.ts'
 import { ask, type Conversation, type Errand, refuse, repeatAt, textOf, wordsOf } from './errand.ts'
 import type { Leg } from './leg.ts'
-import { elementsOf } from './merge.ts'
+import type { ClusterShard } from './slot-map.ts'
 
 export class Subscriptions {
   /** The leg with its channels and patterns, if it has any. */
@@ -37,21 +37,12 @@ export class Subscriptions {
     const { legs, shards } = this.talk
     const { home, mirrors } = this
     if (home !== null && home.shard !== (shards.map.owner(0) ?? home.shard)) return 'slot 0 has moved'
-    const hears = (leg: Leg | undefined): boolean => leg === home || mirrors.has(leg!)
-    if (this.notified.size > 0 && !shards.map.owners.every(shard => hears(legs.side.get(shard))))
-      return 'a shard has got its first slots'
+    const hears = (shard: ClusterShard): boolean =>
+      shard === home?.shard || mirrors.has(legs.mirrors.get(shard)!)
+    if (this.notified.size > 0 && !shards.map.owners.every(hears)) return 'a shard has got its first slots'
     const isAstray = ([name, { shard }]: [string, Leg]): boolean =>
       shard !== (shards.map.owner(slotOfName(name)) ?? shard)
     return this.shardChannels.entries().some(isAstray) ? "a shard channel's slot has moved" : null
-  }
-
-  /** Whether a push of a side leg is for the client. All shards have the messages that are published. */
-  admits(leg: Leg, buf: Uint8Array, from: number, to: number): boolean {
-    if (leg === this.home || !this.mirrors.has(leg)) return true
-    const [kind, ...rest] = elementsOf(buf.subarray(from, to))
-    const channel = rest.at(-2)
-    if (channel === undefined || textOf(kind!).includes('smessage')) return true
-    return mayBeNotified(textOf(channel.subarray(channel.indexOf(10) + 1)), false)
   }
 
   clear(): void {
@@ -80,13 +71,13 @@ export class Subscriptions {
       this.home = leg
       for (const each of mirrored) notified.add(keyOf(each))
       for (const shard of mirrored.length > 0 ? shards.map.owners : [])
-        if (shard !== leg.shard) mirrors.add(legs.beside(shard))
+        if (shard !== leg.shard) mirrors.add(legs.mirror(shard))
     } else {
       for (const each of mirrored) notified.delete(keyOf(each))
       for (const each of names.length === 0 ? notified : [])
         if (each.startsWith(keyOf(''))) notified.delete(each)
     }
-    const followers = [...mirrors].filter(each => legs.side.get(each.shard) === each)
+    const followers = [...mirrors].filter(each => legs.mirrors.get(each.shard) === each)
     const request = Args.ofList([name, ...mirrored])
     if ((mirrored.length > 0 || names.length === 0) && !(yield* repeatAt(talk, followers, request))) return
     if (notified.size === 0) mirrors.clear()

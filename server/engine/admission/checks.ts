@@ -20,6 +20,9 @@ import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { needOf } from './arena-room.ts'
 
+/** A proxy before shards sends these for its client. They reach no data, and anybody may run RESET. */
+const OF_PROXY = new Set(['asking', 'discard', 'unwatch'])
+
 export class Checks {
   /**
    * What the last call of `memory` found: no room could be made. A script keeps the answer of the moment it
@@ -57,8 +60,7 @@ export class Checks {
   /** The client's user may run the command, on its keys and channels. */
   permission(client: Client, entry: CommandEntry, args: Args, context?: DenialContext): string | null {
     if (!client.has(clientState.limited)) return null
-    // A proxy before shards sends it for its client.
-    if (entry.name === 'asking' && client.link?.isRouted) return null
+    if (client.link?.isRouted && OF_PROXY.has(entry.name)) return null
     const { host, keyspace } = this.server
     const where = context ?? (client.has(clientState.multi) ? 'multi' : 'toplevel')
     const denied = denial(host.users, { client, entry, args, context: where, now: keyspace.state.now })

@@ -40,6 +40,7 @@ export class ProxyLink implements ProxiedClient {
   readonly secret: string
   readonly isLocal: boolean
   readonly isRouted: boolean
+  readonly isMirror: boolean
   expectedSlots = ''
   isBelieved = false
   /** When the client logged in at another shard, by the word of a proxy that may log in as anybody. */
@@ -74,7 +75,7 @@ export class ProxyLink implements ProxiedClient {
     links: ProxyLinks,
     client: Client,
     id: string,
-    { attempt, secret, shard, tag, version, wroteTo }: Attachment,
+    { attempt, isMirror, secret, shard, tag, version, wroteTo }: Attachment,
     isLocal: boolean,
   ) {
     this.attempt = attempt
@@ -84,6 +85,7 @@ export class ProxyLink implements ProxiedClient {
     this.lastWrite = version > 1 ? new LastWrite(links, client, wroteTo, version) : null
     this.isLocal = isLocal
     this.isRouted = shard !== undefined
+    this.isMirror = isMirror === true
     // A cluster's messages are in no log.
     this.feed = version >= MARKS_VERSION && !this.isRouted ? new Feed(links, client) : null
     this.links = links

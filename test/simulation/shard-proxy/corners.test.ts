@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { idOf, slotOf } from '../cluster/shards.ts'
 import { A, B, C, start, stringsOf } from './start.ts'
 
-const { all, connect, move, proxy, scene, world } = start('cross-shard-writes yes')
+const { all, connect, proxy, scene, world } = start('cross-shard-writes yes')
 
 test('notifications about fields come from every shard', () => {
   const writer = connect('CONFIG SET notify-keyspace-events hT')
@@ -14,11 +14,28 @@ test('notifications about fields come from every shard', () => {
   expect(subscribers.map(({ replies }) => replies.length)).toEqual([3, 3])
 })
 
-test('a message comes once although its channel begins like that of a notification', () => {
-  const subscriber = connect('SUBSCRIBE __keys')
-  connect('PUBLISH __keys once')
+test('a published message comes once, also on the channel of a notification', () => {
+  const channels = ['__keys', '__keyevent@0__:expired']
+  const subscribers = [...channels.map(each => connect(`SUBSCRIBE ${each}`)), connect('PSUBSCRIBE *')]
+  connect(...channels.map(each => `PUBLISH ${each} once`))
   world.run(50)
-  expect(subscriber.replies.map(stringsOf)).toEqual([['message', '__keys', 'once']])
+  connect(`EVAL redis.call('PUBLISH','${channels[1]}','script') 1 ${B}`)
+  world.run(50)
+  expect(subscribers.map(({ replies }) => replies.map(each => stringsOf(each).at(-1)))).toEqual([
+    ['once'],
+    ['once', 'script'],
+    ['once', 'once', 'script'],
+  ])
+  for (const each of subscribers) each.close()
+})
+
+test('a user of transactions needs no right to what only the proxy sends', () => {
+  connect('ACL SETUSER least on nopass ~* +multi +exec +watch +incr')
+  const client = connect('AUTH least x')
+  for (const key of [A, B, C]) {
+    const replies = ['MULTI', `INCR {${key}}least`, 'EXEC'].map(line => client.ask(line))
+    expect(replies).toEqual(['+OK', '+QUEUED', '*1\r\n:1'])
+  }
 })
 
 test('CLIENT CACHING holds for a transaction that spans the shards', () => {
@@ -42,9 +59,9 @@ test('a transaction is over when the server has refused its EXEC with CROSSSLOT'
   expect(all(client, `INCR {${A}}n`, `INCR {${B}}n`)).toEqual([':1', ':1'])
 })
 
-test('a watch that its user may not end does not stop a transaction that spans the shards', () => {
-  connect('ACL SETUSER watcher on nopass ~* +@all -unwatch', 'SET f 1')
-  const client = connect('AUTH watcher x', 'WATCH f', 'SET f 2')
+test('a watch that the proxy cannot end does not stop a transaction that spans the shards', () => {
+  const { all, connect, move, scene } = start('cross-shard-writes yes', ['rename-command UNWATCH ""'])
+  const client = connect('SET f 1', 'WATCH f', 'SET f 2')
   move('f', scene.owner(B)!)
   expect(all(client, 'MULTI', 'INCR f', 'EXEC').at(-1)).toBe('*-1')
   expect(all(client, 'MULTI', `INCR {${B}}w`, `INCR {${A}}w`, 'EXEC').at(-1)).toBe('*2\r\n:1\r\n:1')
