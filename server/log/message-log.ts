@@ -47,6 +47,8 @@ export class MessageLog {
   /** Those up to this number come from files or a snapshot, so it is only known that they are older. */
   loaded = 0
   loadedUs: number = Number.NEGATIVE_INFINITY
+  /** `last` when another primary last handed over to this server. */
+  inherited = 0
   /** The time of the last one that had to make room. */
   droppedUs: number = Number.NEGATIVE_INFINITY
   readonly pages: Page[] = []

@@ -93,6 +93,7 @@ function takeOver(replication: Replication, ctx: NodeContext, args: Args): boole
   const { history } = replication
   // A forced failover does not wait for this server.
   if (history.shares(args.text(1), args.integer(2))) history.inheritedId = history.secondId
+  server.messageLog.inherited = server.messageLog.last
   server.logger.notice(`MASTER MODE enabled (failover request from '${describeClient(client, ctx.now, 0)}')`)
   return true
 }

@@ -79,6 +79,11 @@ export const rules: Rule[] = [
     '!isKnown',
     'false',
   ]),
+  rule('an inherited mark counts no message after the handover', 'whose handover was aborted', SILENT, [
+    FEED,
+    'replay.heardUpTo = server.messageLog.inherited',
+    '{}',
+  ]),
   rule('an uncommitted message ends a mark', 'uncommitted messages is closed', SILENT, [
     FEED,
     'this.isMarkConfirmed && !this.isConfirmed',

@@ -382,6 +382,23 @@ test('without quorum writes it outlasts a second planned failover that its proxy
   expectHeard(client, 'message a 1', 'message a 2')
 })
 
+test('without quorum writes it is closed if it has heard a primary whose handover was aborted', () => {
+  const it = start('no')
+  const { network, onNote } = it.world
+  const [a, b] = it.servers
+  const client = it.connect('SUBSCRIBE a')
+  // The successor takes over, but its answer is lost, so both go on.
+  onNote.add((_, line) => line.includes('Failover request received') && network.cut(b.host, a.host))
+  it.ask(`FAILOVER TO ${b.host} 6379 TIMEOUT 100`)
+  new VirtualClient(it.world, a.host).send('PUBLISH a undone')
+  it.world.runUntil(() => client.received.includes('undone'))
+  expectHeard(client, 'message a undone')
+  a.losePower()
+  expect(it.ask('PUBLISH a 1', b)).toBe(':0')
+  it.world.run(3000)
+  expectClosed(it, client)
+})
+
 test('without quorum writes any other failover closes it', () => {
   const it = start('no')
   const client = it.connect('SUBSCRIBE a')

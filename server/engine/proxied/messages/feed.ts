@@ -76,7 +76,10 @@ export class Feed implements MessageFeed, Follower {
     this.marked = wish.mark
     this.isMarkConfirmed = scope === this.setId
     links.feeds.subscribers.add(this)
-    const isKnown = [this.setId, this.historyId, links.reign.inheritedId()].includes(scope!)
+    const isInherited = scope === links.reign.inheritedId()
+    // The former primary may have aborted the handover, and gone on with other messages.
+    if (isInherited) replay.heardUpTo = server.messageLog.inherited
+    const isKnown = isInherited || scope === this.setId || scope === this.historyId
     if (!isKnown) this.break('the primary may have lost messages')
     else if ((notifies === '1' || server.notifications.isOn) && mayGetNotifications(client))
       this.break('keyspace notifications are not kept')

@@ -30,6 +30,8 @@ export class Replay {
   /** The number of the last message that is dealt with, and how many later deliveries the client has had. */
   cursor = 0
   heard = 0
+  /** No message after this number can be among those deliveries. */
+  heardUpTo: number = Number.POSITIVE_INFINITY
   private readonly late: Late[]
   /** The number of the current request, and of the last that has to run before the next message. */
   private request = 0
@@ -64,7 +66,12 @@ export class Replay {
   /** Whether the log lacks what the client needs, or what it has had. */
   get isLost(): boolean {
     const { cursor, log } = this
-    return !(cursor >= log.keptAfter && cursor + Math.sign(this.heard) <= log.last)
+    return !(cursor >= log.keptAfter && cursor + Math.sign(this.heard) <= this.end)
+  }
+
+  /** How far the cursor may go for now. */
+  private get end(): number {
+    return this.heard > 0 ? Math.min(this.heardUpTo, this.log.last) : this.log.last
   }
 
   get isDone(): boolean {
@@ -98,7 +105,7 @@ export class Replay {
 
   advance(shop: Workshop, deliver: (words: Uint8Array[]) => void): void {
     const { client, late, log } = this
-    const until = Math.min(this.due, log.last)
+    const until = Math.min(this.due, this.end)
     const awaitsRequest = late.length > 0 && late[0]!.request <= this.urgent
     if (this.cursor >= until || awaitsRequest || client.outputBytes() > WINDOW) return
     const interest = Interest.of(client)
