@@ -208,7 +208,8 @@ export function rebalanceCluster(argument: string, flags: Flags): Promise<void> 
     }
     const moves = planOf(cluster, weights).map(move => moveText(cluster, move))
     for (const line of moves.length > 0 ? moves : ['No slot has to move.']) op.tell(line)
-    await op.within({ tell: undefined }).perform([resharding(op, cluster, weights, planBalance, flags)])
+    const step = await resharding(op, cluster, weights, planBalance, flags)
+    await op.within({ tell: undefined }).perform([step])
   }
   // Its dry run prints only the moves, one in each line.
   if (flags.dryRun) return operate(readTarget(argument, flags, 'server'), { dryRun: true, tell: print }, job)

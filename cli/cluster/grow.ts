@@ -1,18 +1,17 @@
 /** Makes a cluster of blank nodes, and adds nodes to one. */
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { isLoopback } from '../../shared/client/local.ts'
-import type { Fields } from '../../shared/health/fields.ts'
 import { clusterOf } from '../deployment/cluster.ts'
 import { answers, type Cluster, type ClusterNode, isSyncing } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { refuseLockedOut } from '../members/checks.ts'
 import { Mistake } from '../mistake.ts'
-import { directivesOf } from '../operation/directives.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
 import { keyCount, parseRows } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
+import { mindEquipment } from './equipment.ts'
 import { busyIf, inside, nodeAt, servingCluster, untilCluster, untilNone } from './job.ts'
 import {
   dissentersOnMembers,
@@ -34,12 +33,6 @@ import { raisingMode } from './quorum-writes.ts'
 import { deploymentOf, list, type Role, recordShard, unlistingElsewhere } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
 import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
-
-/** The directives that a new shard needs if the others have them. */
-const NEEDED = {
-  'shared-config': { off: 'no', without: 'the same users' },
-  'backup-to': { off: '', without: 'backups' },
-}
 
 /**
  * Divides the slots evenly among the first nodes of `shards`, and makes the others their replicas. If the
@@ -126,7 +119,6 @@ export async function addShard(
     if (model.answer instanceof Mistake) throw model.answer
     refuseMixedModes([model, ...nodes])
     await refuseSmallShard(op, primary, nodes.length)
-    if (share !== undefined) await refuseUnequipped(op, model, nodes)
   }
   for (const node of nodes) await refuseLockedOut(op, node, primary)
   const steps = [
@@ -139,32 +131,10 @@ export async function addShard(
   if (isNew)
     steps.push({ what: 'Copy the function libraries.', take: () => copyFunctions(op, model, primary) })
   const grown = clusterOf([...cluster.nodes.filter(({ id }) => id !== primary.id), primary])
-  if (share !== undefined) steps.push(resharding(op, grown, new Map([[primary.id, 1]]), planBalance, share))
+  if (share !== undefined)
+    steps.push(await resharding(op, grown, new Map([[primary.id, 1]]), planBalance, share, nodes))
   await op.perform(steps)
   return primary.id
-}
-
-/** The keys that move would lose their users and their backups. */
-async function refuseUnequipped(
-  op: Operation,
-  model: ClusterNode,
-  nodes: readonly ClusterNode[],
-): Promise<void> {
-  const read = (node: ClusterNode): Promise<Fields> => directivesOf(op, node, ...Object.keys(NEEDED))
-  const wanted = await read(model)
-  for (const node of nodes) {
-    const own = await read(node)
-    const lacking = Object.entries(NEEDED).filter(
-      ([name, { off }]) => own[name] === off && (wanted[name] ?? off) !== off,
-    )
-    if (lacking.length === 0) continue
-    const names = lacking.map(([name]) => name).join(' and ')
-    const harm = lacking.map(([, { without }]) => without).join(' or ')
-    const remedy = `start the new nodes with the directives of ${model.where}`
-    throw new Mistake(
-      `${node.where} lacks the cluster's ${names}, so its keys would not have ${harm}; ${remedy}.`,
-    )
-  }
 }
 
 function primaryAmong(nodes: readonly ClusterNode[]): ClusterNode {
@@ -205,6 +175,7 @@ export async function addReplica(
     throw new Mistake(`${node.where} is the primary of another shard; remove it first.`)
   }
   if (answers(primary)) await refuseLockedOut(op, node, primary)
+  await mindEquipment(op, home.servers, [node])
   const take = async (): Promise<void> => {
     await untilJoined(op, [node], false)
     // If it is promoted by force before it has the record, it looks like a shard that needs none.

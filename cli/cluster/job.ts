@@ -61,7 +61,8 @@ export async function rehearsed(
   what: string,
   job: (op: Operation) => Promise<unknown>,
 ): Promise<Step> {
-  await job(op.within({ dryRun: true, tell: undefined }))
+  // The step itself gives the warnings, if it is taken.
+  await job(op.within({ dryRun: true, tell: undefined, warn: op.dryRun ? op.warn : () => {} }))
   return { what, take: () => job(inside(op)) }
 }
 

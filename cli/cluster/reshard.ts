@@ -11,6 +11,7 @@ import { isOurs, keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, size } from '../tools/output.ts'
 import { Cancelled, moveAtomically, pendingMigration } from './atomic-move.ts'
+import { mindMoves } from './equipment.ts'
 import { busyIf, untilCluster } from './job.ts'
 import { closeSlot, moveByKeys, openSlots } from './legacy-move.ts'
 import {
@@ -44,17 +45,23 @@ export interface Moving {
   readonly ignoreMemory?: boolean | undefined
 }
 
-/** `reshard` as a step of another job. @param cluster as the earlier steps will leave it */
-export function resharding(
+/**
+ * `reshard` as a step of another job.
+ * @param cluster as the earlier steps will leave it
+ * @param joining the nodes of a shard that they will add
+ */
+export async function resharding(
   op: Operation,
   cluster: Cluster,
   weights: Weights,
   planner: Planner,
   moving: Moving,
-): Step {
+  joining: readonly ClusterNode[] = [],
+): Promise<Step> {
   const moves = planOf(cluster, weights, planner)
   // A real run looks again when the cluster is at rest, and tells of evictions then.
   if (!moving.ignoreMemory) refuseOverflow(op.dryRun ? op : op.within({ tell: undefined }), cluster, moves)
+  await mindMoves(op, cluster, moves, joining)
   const texts = moves.map(move => moveText(cluster, move))
   const what = moves.length === 0 ? 'Wait until no slot moves.' : `Move ${texts.join('; ')}.`
   return { what, take: () => reshard(op, weights, planner, moving) }

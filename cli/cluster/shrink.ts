@@ -63,7 +63,13 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
   const emptied = ending.filter(hasSlots).flatMap(({ servers }) => servers)
   // A living primary without slots may be getting some. A handover to a dead one rests only after FORGET.
   if (ending.some(({ primary }) => answers(primary))) {
-    const move = resharding(op, cluster, new Map(emptied.map(({ id }) => [id, 0])), planEmptying, moving)
+    const move = await resharding(
+      op,
+      cluster,
+      new Map(emptied.map(({ id }) => [id, 0])),
+      planEmptying,
+      moving,
+    )
     steps.push({ ...move, take: () => pin(op, emptied).then(move.take) })
   }
   const what = `Take ${nodesText(cluster.nodes.filter(leaves))} out of the cluster.`

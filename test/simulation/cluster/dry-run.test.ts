@@ -1,6 +1,5 @@
 /* The command lines of a cluster's jobs: a dry run only reads, and has the plan and the refusals of the real one. */
 import { expect, test } from 'vitest'
-import { SHARED } from '../sharing/shared.ts'
 import type { Machine } from '../world/machine.ts'
 import { holdfast } from '../world/tool-ports.ts'
 import { formed } from './formed.ts'
@@ -51,15 +50,6 @@ test('through the life of a cluster', async () => {
   await expectPlan(it, `members replace ${b} ${d} -u ${a}`, `Add ${d} to the shard of ${b}.`)
   await expectPlan(it, `cluster quorum-writes receipt ${a}`, 'the mode receipt')
   await expectRefusal(it, `cluster remove-node ${a} ${c}`, 'would have 2 voters')
-})
-
-test('of a new shard that would have neither the users nor backups', async () => {
-  const directives = [...SHARED.split('\n'), 'backup-to /backups']
-  const { shards, a } = formed({ servers: 3, nodeTimeoutMs: 1000, directives })
-  const plain = shards.addServer('shared-config no\nbackup-to ""')
-  plain.boot()
-  shards.until(() => plain.isReady)
-  await expectRefusal(shards, `cluster add-shard ${at(a)} ${at(plain)}`, 'shared-config and backup-to')
 })
 
 test('of a shard that has no room, a replica that cannot log in, and a loss', async () => {

@@ -1,0 +1,83 @@
+/**
+ * Whether keys keep their users and their backups on other nodes. Only a shard's first slots are refused, and
+ * only if the whole cluster has what it lacks. The rest are warnings, because it may be a repair, a step of a
+ * rolling change, or meant so.
+ */
+import { isOurs } from '../../shared/health/fields.ts'
+import type { Cluster, ClusterNode } from '../deployment/model.ts'
+import { Mistake } from '../mistake.ts'
+import { directivesOf } from '../operation/directives.ts'
+import type { Operation } from '../operation/operation.ts'
+import { attempt } from '../tools/failure.ts'
+import { hasSlots, infoOf, isHeard, shardWith } from './nodes.ts'
+import type { Move } from './plan.ts'
+
+/** What keys are without, on a node that lacks the directive. */
+const NEEDED = { 'shared-config': 'the same users', 'backup-to': 'backups' }
+
+type Directive = keyof typeof NEEDED
+/** Whether a node has each; undefined if it does not tell. */
+type Equipment = Partial<Record<Directive, boolean | undefined>>
+
+const DIRECTIVES = Object.keys(NEEDED) as Directive[]
+
+function hasBackups(node: ClusterNode): boolean {
+  return infoOf(node).backup_location !== undefined
+}
+
+async function equipmentOf(op: Operation, node: ClusterNode): Promise<Equipment> {
+  if (!isHeard(node)) return {}
+  if (!isOurs(infoOf(node))) return { 'shared-config': false, 'backup-to': false }
+  const told = await attempt(directivesOf(op, node, 'shared-config'))
+  const shares = told instanceof Mistake ? undefined : told['shared-config']
+  return {
+    'shared-config': shares === undefined ? undefined : shares === 'yes',
+    'backup-to': hasBackups(node),
+  }
+}
+
+function equipmentOfAll(op: Operation, nodes: readonly ClusterNode[]): Promise<Equipment[]> {
+  return Promise.all(nodes.map(node => equipmentOf(op, node)))
+}
+
+/**
+ * Warns of the `takers` that lack what one of the `givers` has.
+ * @param models refuses instead if all of these have it. Redis and Valkey cannot, and are the way back.
+ */
+export async function mindEquipment(
+  op: Operation,
+  givers: readonly ClusterNode[],
+  takers: readonly ClusterNode[],
+  models: readonly ClusterNode[] = [],
+): Promise<void> {
+  const given = await equipmentOfAll(op, givers)
+  const wanted = DIRECTIVES.filter(name => given.some(each => each[name]))
+  for (const node of wanted.length === 0 ? [] : takers) {
+    const own = await equipmentOf(op, node)
+    const lacking = wanted.filter(name => own[name] === false)
+    if (lacking.length === 0) continue
+    const harm = lacking.map(name => NEEDED[name]).join(' or ')
+    const facts = `${node.where} lacks ${lacking.join(' and ')}, so as a primary it would not have ${harm}`
+    const usual = await equipmentOfAll(op, isOurs(infoOf(node)) ? models : [])
+    if (usual.length > 0 && lacking.some(name => usual.every(each => each[name] !== false)))
+      throw new Mistake(`${facts}; start the new nodes with the directives of ${givers[0]!.where}.`)
+    op.warn(`${facts}.`)
+  }
+}
+
+/** @param joining nodes that the shard without slots will have by then */
+export async function mindMoves(
+  op: Operation,
+  cluster: Cluster,
+  moves: readonly Move[],
+  joining: readonly ClusterNode[],
+): Promise<void> {
+  const serving = cluster.shards.filter(hasSlots).flatMap(({ servers }) => servers)
+  for (const [to, incoming] of Map.groupBy(moves, move => move.to)) {
+    const shard = shardWith(cluster, to)
+    const givers = incoming.map(({ from }) => shardWith(cluster, from).primary)
+    const others = joining.filter(({ id }) => !shard.servers.some(node => node.id === id))
+    if (hasSlots(shard)) await mindEquipment(op, givers, shard.servers)
+    else await mindEquipment(op, givers, [...shard.servers, ...others], serving)
+  }
+}
