@@ -3,7 +3,9 @@
  * only if the whole cluster has what it lacks. The rest are warnings, because it may be a repair, a step of a
  * rolling change, or meant so.
  */
+import { listed } from '../../shared/health/cluster.ts'
 import { isOurs } from '../../shared/health/fields.ts'
+import { type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { directivesOf } from '../operation/directives.ts'
@@ -80,4 +82,15 @@ export async function mindMoves(
     if (hasSlots(shard)) await mindEquipment(op, givers, shard.servers)
     else await mindEquipment(op, givers, [...shard.servers, ...others], serving)
   }
+}
+
+/** Redis and Valkey do not count, because a cluster that migrates has them for a while. */
+export function backupProblems({ shards }: Cluster): Problem[] {
+  const primaries = shards.filter(hasSlots).map(({ primary }) => primary)
+  const models = primaries.filter(hasBackups).map(({ where }) => where)
+  const lacking = primaries.filter(node => models.length > 0 && isOurs(infoOf(node)) && !hasBackups(node))
+  return lacking.map(({ where }) => {
+    const facts = `The shard of ${where} has no backups: it lacks the backup-to of ${listed(models)}.`
+    return { ...problem('backup-differs', where, facts), title: 'A shard has no backups', shard: where }
+  })
 }

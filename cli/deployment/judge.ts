@@ -1,6 +1,6 @@
 /**
  * The verdict on a deployment. It is that of the pages (`shared/health`), and what only a tool can add: users
- * and settings that differ between servers, and proxies that hang.
+ * and settings that differ between servers, shards without backups, and proxies that hang.
  */
 import { withoutBystanders } from '../../shared/health/bystanders.ts'
 import { clusterRoster } from '../../shared/health/cluster.ts'
@@ -10,6 +10,7 @@ import { type Outlook, outlookOf } from '../../shared/health/roster.ts'
 import { ownServers } from '../../shared/health/site.ts'
 import type { Problem, Verdict } from '../../shared/health/verdict.ts'
 import type { HeardProxy } from '../../shared/replication/briefing.ts'
+import { backupProblems } from '../cluster/equipment.ts'
 import { verdictOn } from '../cluster/problems.ts'
 import { shardRow } from '../cluster/report.ts'
 import { driftProblems } from '../tools/settings/holdings.ts'
@@ -37,7 +38,8 @@ export async function judge(
       ...verdictOn(deployment, limits, proxies),
       ...outlookOf(clusterRoster(shards, proxies)),
     }
-    return joined(verdict, await driftProblems(serversOf(deployment), connections))
+    const drift = await driftProblems(serversOf(deployment), connections)
+    return joined(verdict, [...backupProblems(deployment), ...drift])
   }
   if (deployment.watch === null) throw deployment.sentinels[0]!.answer
   const seen = await withProxiesTried(withoutBystanders(deployment.watch), connections.target)
