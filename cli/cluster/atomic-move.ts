@@ -6,7 +6,7 @@ import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { type Fields, parseRows } from '../tools/connect/fields.ts'
 import { sentence } from '../tools/failure.ts'
-import { busyIf, untilNone } from './job.ts'
+import { busyIf } from './job.ts'
 import { isHeard, rangesOf, slotsText } from './nodes.ts'
 
 const OUTCOMES = ['success', 'failed', 'cancelled']
@@ -49,24 +49,31 @@ function pendingAt(
   return `${lacks}. If the target ${target_node} is down, start it, or ${remedy}`
 }
 
+/** @param copying called again and again while the keys are on their way */
 export async function moveAtomically(
   op: Operation,
   source: ClusterNode,
   target: ClusterNode,
   slots: readonly number[],
+  copying: () => void,
 ): Promise<void> {
   const what = `The move of the slots ${slotsText(slots)} from ${source.where} to ${target.where}`
   const ranges = rangesOf(slots)
   await op.ask(source, 'CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', ...ranges.flat(), 'NODE', target.id)
   const listed = formatRanges(slots)
-  await untilNone(op, async () => {
+  let isCopying = true
+  const look = async (): Promise<string | null> => {
     const job = (await migrationsOf(op, source)).find(({ slot_ranges }) => slot_ranges === listed)
     if (job === undefined) throw new Mistake(`${what} has ended, because the source has restarted.`)
     if (job.state === 'success') return null
     if (job.state === 'cancelled') throw new Cancelled(`${what} was cancelled.`)
+    isCopying = ![...HANDOVER, ...OUTCOMES].includes(job.state ?? '')
+    if (isCopying) copying()
     if (job.state !== 'failed') return pendingAt(op, source, job)
     const isLogin = /NOAUTH|NOPERM|WRONGPASS/.test(job.message ?? '')
     const hint = isLogin ? ' The source logs in to the target as masteruser with masterauth.' : ''
     throw new Mistake(`${sentence(`${what} has failed: ${job.message}`)}${hint}`)
-  })
+  }
+  // A line about the wait would end the display of the progress.
+  await op.until(look, { strict: true, tell: line => void (isCopying || op.tell(line)) })
 }

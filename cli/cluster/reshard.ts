@@ -92,7 +92,7 @@ export async function reshard(
     let moved = total - left
     if (total > 0) op.options.progress?.(moved, total)
     if (open === undefined && left === 0) return
-    const advance = (): void => op.options.progress?.(++moved, total)
+    const advance = (slots: number): void => op.options.progress?.((moved += slots), total)
     const failure = await attempt(
       open === undefined ? moveBatch(op, cluster, moves[0]!, advance) : closeSlot(op, cluster, open),
     )
@@ -189,12 +189,12 @@ function isHoldfast(node: ClusterNode): boolean {
   return isOurs(infoOf(node))
 }
 
-/** @param advance called for each slot that moves alone */
+/** @param advance called with 1 for each slot that moves alone, and with 0 while a range is on its way */
 async function moveBatch(
   op: Operation,
   cluster: Cluster,
   { from, to, slots }: Move,
-  advance: () => void,
+  advance: (slots: number) => void,
 ): Promise<void> {
   const { primary: source, slots: owned } = shardOf(cluster, from)!
   const target = shardOf(cluster, to)!.primary
@@ -202,10 +202,10 @@ async function moveBatch(
   if (isHoldfast(source) && isHoldfast(target)) {
     const keysPerSlot = keyCount(infoOf(source)) / owned.length
     const most = Math.min(BATCH.slots, Math.ceil(BATCH.keys / keysPerSlot))
-    return moveAtomically(op, source, target, slots.slice(-most))
+    return moveAtomically(op, source, target, slots.slice(-most), () => advance(0))
   }
   for (const slot of slots.slice(-BATCH.legacySlots).reverse()) {
     await moveByKeys(op, cluster, source, target, slot)
-    advance()
+    advance(1)
   }
 }
