@@ -47,8 +47,9 @@ async function consume(pop: () => Promise<unknown>): Promise<never> {
 
 /** Each job is one call, and the calls alternate between the connections. */
 function keepScanning(clients: Redis[], [command, ...key]: string[], members: string[]): Promise<never> {
-  let [cursor, calls, missing] = ['0', 0, new Set(members)]
+  let [cursor, calls, missing, begun] = ['0', 0, new Set(members), 0]
   return produce(20, async n => {
+    if (cursor === '0') begun = now()
     const reply = await clients[++calls % 2].call(command, ...key, cursor, 'MATCH', 'member:*', 'COUNT', 200)
     const [next, found] = reply as [string, string[]]
     for (const member of found) missing.delete(member)
@@ -57,6 +58,7 @@ function keepScanning(clients: Redis[], [command, ...key]: string[], members: st
     if (calls === SCANNED) noteError(`${command} does not end`)
     if (cursor !== '0') return
     if (missing.size > 0) noteError(`${command} has missed ${missing.size}`)
+    note('surveyed', command, begun)
     missing = new Set(members)
     calls = 0
   })
@@ -123,9 +125,13 @@ const applications: Record<string, () => Promise<unknown>> = {
     for (const words of ['SCAN', 'SSCAN set', 'HSCAN hash', 'ZSCAN zset'])
       void keepScanning(clients, words.split(' '), members)
     await produce(500, async n => {
-      const { length } = await clients[n % 2].keys('member:*')
-      if (length === SCANNED) note('ran', n)
-      else noteError(`KEYS has found ${length}`)
+      const begun = now()
+      const found = await clients[n % 2].keys('member:*')
+      const { size } = new Set(members).difference(new Set(found))
+      if (size > 0) noteError(`KEYS has missed ${size}`)
+      if (found.length + size > SCANNED) noteError(`KEYS has found ${found.length + size - SCANNED} too many`)
+      note('surveyed', 'KEYS', begun)
+      note('ran', n)
     })
   },
   async messages() {
@@ -165,10 +171,12 @@ const applications: Record<string, () => Promise<unknown>> = {
         counts[at] = Number(replies[i])
       }
       const read = n % 50 === 0 ? [...counts.keys()] : chosen
+      const begun = now()
       const values = await reader.mget(read.map(keyOf))
       for (const [i, at] of read.entries())
         if (Number(values[i]) !== counts[at])
           noteError(`MGET has ${values[i]} for ${counts[at]} in ${keyOf(at)}`)
+      if (read !== chosen) note('surveyed', 'MGET', begun)
       note('ran', n)
     })
   },

@@ -5,11 +5,13 @@
  *
  *   accepted <job> <the server's count, or -> <sent> <acknowledged>
  *   ran <job>
+ *   surveyed <the command that has gone through all of its data> <begun>
  *   error <text>
  */
 import type { ChildProcess } from 'node:child_process'
 import { openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { python } from '../clients/client.ts'
 import { now } from '../clock.ts'
 import type { DeploymentName } from '../deployment.ts'
@@ -42,6 +44,11 @@ const programs = {
 
 type Name = keyof typeof programs
 const forShards: Name[] = ['counters', 'subscriber']
+/** Only these commands notice a loss of data that no job touches, and each takes seconds to come round. */
+const surveys: Partial<Record<Name, string[]>> = {
+  scans: ['SCAN', 'SSCAN', 'HSCAN', 'ZSCAN', 'KEYS'],
+  counters: ['MGET'],
+}
 
 /** Nine nodes and their operator leave less of the processors. */
 export const applicationNames: Record<DeploymentName, Name[]> = {
@@ -70,6 +77,8 @@ export class Application {
   private readonly journal: number
   private readonly ran = new Set<number>()
   private readonly waiting = new Set<number>()
+  /** By the command, when its last complete survey began. */
+  private readonly surveyed: Map<string, number>
   private connections = new Set<string>()
   private count = 0
   private readAt = 0
@@ -84,6 +93,7 @@ export class Application {
     const [path, log] = [join(directory, `${name}.journal`), openSync(join(directory, `${name}.log`), 'a')]
     this.account = { name, jobs: 0, errors: [], reconnects: 0, miscounted: 0, lost: 0, repeated: 0 }
     this.host = host
+    this.surveyed = new Map(surveys[name]?.map(command => [command, 0]))
     this.journal = openSync(path, 'w+')
     this.children = programs[name].map((command, at) => {
       const env = {
@@ -103,10 +113,25 @@ export class Application {
     return this.ranAfter > time && this.writes.some(({ sent }) => sent > time)
   }
 
-  /** The jobs that were accepted and have not run. */
-  waitingJobs(): Set<number> {
+  /**
+   * After the last fault and the last move: waits for the accepted jobs, and for surveys that begin from now on.
+   * A job that has not run by then is lost.
+   */
+  async finish(patienceMs = 120_000): Promise<Account> {
     this.read()
-    return new Set(this.waiting)
+    const [since, due] = [now(), new Set(this.waiting)]
+    const left = (): number => due.intersection(this.waiting).size
+    const unfinished = (): string[] => [...this.surveyed].flatMap(([name, at]) => (at > since ? [] : name))
+    while (left() + unfinished().length > 0 && now() - since < patienceMs) {
+      await sleep(50)
+      this.read()
+    }
+    this.countReconnects()
+    const errors = [
+      ...this.account.errors,
+      ...unfinished().map(name => `error the last ${name} has not ended`),
+    ]
+    return { ...this.account, errors, lost: left() }
   }
 
   countReconnects(): void {
@@ -131,6 +156,7 @@ export class Application {
     const [word, value = '', count, sent, acknowledged] = line.split(' ')
     const job = Number(value)
     if (word === 'error') account.errors.push(line)
+    if (word === 'surveyed') this.surveyed.set(value, Number(count))
     if (word === 'ran') {
       if (this.ran.has(job)) account.repeated++
       this.ran.add(job)

@@ -111,14 +111,7 @@ export class ProxyExperiment {
     const { appliance } = this
     const moves = appliance instanceof MovingCluster ? await appliance.finish() : ''
     await this.untilAllWork()
-    const settle = async (application: Application) => {
-      const due = application.waitingJobs()
-      const left = () => due.intersection(application.waitingJobs()).size
-      await until(() => (left() === 0 ? undefined : 'jobs wait')).catch(() => {})
-      application.countReconnects()
-      return { ...application.account, lost: left() }
-    }
-    const accounts = await Promise.all(this.applications.map(settle))
+    const accounts = await Promise.all(this.applications.map(application => application.finish()))
     const countersOf = async ({ address }: Host): Promise<string> => {
       const metrics = await (await fetch(`http://${address}:${controlPort}/metrics`)).text()
       return metrics.match(/(?<=^holdfast_proxy_)\w+_total\S* [1-9].*/gm)?.join(', ') ?? ''
