@@ -30,6 +30,12 @@ export interface Recipient extends Archiving {
   readonly isEmpty: boolean
   /** Of the interrupted restore that this one repeats. */
   readonly pin: Pin | undefined
+  /**
+   * Called before anything is loaded for `--before-flush`.
+   * @param flushes those to undo; null if the whole state before them is restored
+   * @throws Mistake if it will not take the data
+   */
+  admit(flushes: readonly ShardFlush[] | null): Promise<void>
 }
 
 type Choice = { readonly pin: Pin } & (

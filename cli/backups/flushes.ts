@@ -33,6 +33,11 @@ export function keysOf(flushes: readonly StoredFlush[]): number {
   return flushes.reduce((sum, { keys }) => sum + keys, 0)
 }
 
+/** Null for all. */
+export function dbsOf(flushes: readonly StoredFlush[]): number[] | null {
+  return flushes.some(({ db }) => db < 0) ? null : [...new Set(flushes.map(({ db }) => db))]
+}
+
 /** The earliest that has deleted keys. */
 export function firstOf(flushes: readonly ShardFlush[]): ShardFlush {
   return flushes.findLast(({ keys }) => keys > 0)!

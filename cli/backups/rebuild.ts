@@ -17,7 +17,7 @@ import { EVERYTHING, type KeyFilter, type Scope } from '../tools/restore/key-fil
 import { Arrivals } from './arrivals.ts'
 import type { Takes } from './bypass.ts'
 import { Deletions } from './deletions.ts'
-import type { ShardFlush } from './flushes.ts'
+import { dbsOf, type ShardFlush } from './flushes.ts'
 import { type Moment, outsideHistory } from './moment.ts'
 import { bytesOf, type Helpers, Replay } from './replay.ts'
 import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
@@ -131,7 +131,7 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     warnings.push(
       'Not all of the log since the flush could be used, so keys deleted since then may come back.',
     )
-  const dbs = flushes.some(({ db }) => db < 0) ? null : [...new Set(flushes.map(({ db }) => db))]
+  const dbs = dbsOf(flushes)
   return { keys, isEmpty: false, points, metadata: metadata!, warnings, scope: { dbs, slots } }
 }
 

@@ -45,6 +45,7 @@ export function writeMoment(
   const history = flags.from && recipient?.pin?.history
   const write = async (source: Source): Promise<Written> => {
     for await (const choice of choices(source, flags, recipient)) {
+      if (flags.beforeFlush) await recipient?.admit('moment' in choice ? null : choice.flushes)
       const rebuilt = await ('moment' in choice
         ? rebuild(choice.moment, options)
         : rebuildFlushed(choice.flushes, { ...options, turnsSince: source.turnsSince }))

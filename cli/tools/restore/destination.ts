@@ -186,20 +186,18 @@ export class Destination {
   /** Asks, without changing anything, whether everything that the restore will send would be accepted. */
   async dryRun(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
     const { session } = this
-    const cannot = (why: string) =>
-      new Mistake(`${session.where} cannot take the file, and is unchanged: ${sentence(why)}`)
     const getsRoom = flushes || this.pending !== null
     for (const db of contents.byDb.keys()) {
       const error = await session.errorOf('SELECT', String(db))
-      if (error !== null) throw cannot(`it refuses database ${db} (${error})`)
+      if (error !== null) throw this.cannot(`it refuses database ${db} (${error})`)
     }
     if (needs.longestString > this.maxBulkBytes) {
-      throw cannot(`a string of ${size(needs.longestString)} ${ABOVE_LIMIT}`)
+      throw this.cannot(`a string of ${size(needs.longestString)} ${ABOVE_LIMIT}`)
     }
     const refusal = needs.longestPaged > 0 ? await this.askForChunks() : null
     if (refusal !== null && needs.longestPaged > this.maxBulkBytes) {
       const value = `a value of ${size(needs.longestPaged)} ${ABOVE_LIMIT}`
-      throw cannot(`${value}, and it does not take it in chunks (${refusal})`)
+      throw this.cannot(`${value}, and it does not take it in chunks (${refusal})`)
     }
     const key = this.unusedKey()
     // RESTORE reads a value whose time has passed, and does not store it.
@@ -207,20 +205,37 @@ export class Destination {
       const error = await session.errorOf('RESTORE', key, '1', Buffer.from(payload), 'ABSTTL')
       if (error === null || (getsRoom && error.startsWith('OOM'))) continue
       const isForm = /payload version|Bad data format/.test(error)
-      throw cannot(isForm ? this.whyUnreadable(what, features) : error)
+      throw this.cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
+    await this.expectWrites(key, needs.fieldExpiry, flushes)
+  }
+
+  /** The part of `dryRun` that needs no data, and that will not pass while the data is being built. */
+  async refuseDenied(flushes: boolean): Promise<void> {
+    if (this.dbs?.length === 0) return
+    const refusal = await attempt(this.expectWrites(this.unusedKey(), false, flushes))
+    if (refusal instanceof Mistake && /NOPERM|unknown command/.test(refusal.message)) throw refusal
+  }
+
+  private async expectWrites(key: string, fieldExpiry: boolean, flushes: boolean): Promise<void> {
+    const { session } = this
+    const getsRoom = flushes || this.pending !== null
     await session.ask('MULTI')
     const errors = [
       await session.errorOf('SET', key, ''),
-      needs.fieldExpiry ? await session.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
+      fieldExpiry ? await session.errorOf('HPEXPIREAT', key, '1', 'FIELDS', '1', '') : null,
     ]
     this.takesMset = !this.isShard && (await session.errorOf('MSET', key, '')) === null
     await session.ask('DISCARD')
     const error = errors.find(each => each !== null && !(getsRoom && each.startsWith('OOM')))
-    if (error) throw cannot(error)
+    if (error) throw this.cannot(error)
     const unflushed = flushes ? await this.flushRefusal() : null
     if (unflushed !== null)
-      throw cannot(`--replace cannot delete its keys (${unflushed}); --merge restores without that`)
+      throw this.cannot(`--replace cannot delete its keys (${unflushed}); --merge restores without that`)
+  }
+
+  private cannot(why: string): Mistake {
+    return new Mistake(`${this.session.where} cannot take the file, and is unchanged: ${sentence(why)}`)
   }
 
   /** Why `empty` would fail, as when the command is renamed away; or null. */

@@ -1,6 +1,8 @@
 /** All primaries of the target of a restore. */
 
+import { shardOf, UNSHARDED } from '../../../server/backup/layout.ts'
 import { locateEntry } from '../../backups/entry.ts'
+import { dbsOf, type ShardFlush } from '../../backups/flushes.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { Mistake } from '../../mistake.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
@@ -31,6 +33,16 @@ export class Destinations implements Disposable {
         this.all.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
     } else if (single instanceof Mistake) throw single
     else this.all.push(single)
+  }
+
+  /** Which slots were flushed shows only in the data, but a shard knows which backups are its own. */
+  confineTo(flushes: readonly ShardFlush[]): void {
+    const shards = flushes.filter(({ keys }) => keys > 0).map(({ history }) => history.shard)
+    for (const each of this.all) {
+      const own = shardOf(each.before.backup_history ?? '')
+      const isHit = !each.isShard || shards.includes(UNSHARDED) || shards.includes(own)
+      each.confine({ dbs: isHit ? dbsOf(flushes) : [], slots: null }, false)
+    }
   }
 
   async refuseToOverwrite({ isWhole }: Origin, flags: RestoreFlags): Promise<void> {

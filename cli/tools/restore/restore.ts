@@ -10,6 +10,7 @@ import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
 import type { Recipient } from '../../backups/choice.ts'
+import type { ShardFlush } from '../../backups/flushes.ts'
 import { askTerms } from '../../backups/terms.ts'
 import { timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
@@ -108,8 +109,12 @@ async function lookAt(
   if (origin.isBuilt) await early.open(target, origin, flags)
   sizeArenasLike(early.all)
   announcement.resume(early.all)
-  // Which keys are in the way of an undo depends on the flush.
-  if (!announcement.isAdmitted && !flags.beforeFlush) await early.refuseToOverwrite(origin, flags)
+  const refuseEarly = async (destinations: Destinations): Promise<void> => {
+    if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
+    for (const each of destinations.all) await each.refuseDenied(flags.replace === true)
+  }
+  // What is in the way of an undo depends on the flush.
+  if (!flags.beforeFlush) await refuseEarly(early)
   const archiving = early.all.filter(({ before }) => (flags.from || flags.history) && before.backup_location)
   const timelines = await Promise.all(archiving.map(each => each.awaitBackups()))
   const lagging = archiving[timelines.indexOf(undefined)]
@@ -121,6 +126,12 @@ async function lookAt(
     timelines: timelines.filter(timeline => timeline !== undefined),
     isEmpty: early.all.every(({ before }) => keyCount(before) === 0),
     pin: announcement.pin,
+    async admit(flushes: readonly ShardFlush[] | null): Promise<void> {
+      using present = new Destinations()
+      await present.open(target, origin, flags)
+      if (flushes !== null) present.confineTo(flushes)
+      await refuseEarly(present)
+    },
   }
 }
 

@@ -60,6 +60,36 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   expect(await keys()).toHaveLength(7)
 })
 
+test('an undo that the target will not take is refused before the backup is loaded', async () => {
+  const server = await startHoldfast({ args: ['--backup-to', join(directory, 'early')] })
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  await ask(server, 'SET other 1', 'SELECT 1', 'SET a old', 'FLUSHDB', 'SET a new')
+  const undo = async (...flags: string[]) =>
+    (await holdfast('restore', at(server), '--before-flush', ...flags)).err
+  expect(await undo()).toMatch(/^(?!.*Loading).*holds 1 key;/s)
+  await ask(server, 'ACL SETUSER default -flushdb')
+  expect(await undo('--replace')).toMatch(/^(?!.*Loading).*--replace cannot delete/s)
+  await ask(server, 'SELECT 1', 'DEL a')
+  expect(await undo()).toContain('Loading')
+  expect(await ask(server, 'SELECT 1', 'GET a')).toBe('old')
+})
+
+test('in a cluster only the keys of the flushed shard are in the way of an undo', async () => {
+  const args = ['--backup-to', join(directory, 'shards')]
+  const shards = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast', args)))
+  await formCluster(shards, 2)
+  const [low, high] = shards.map(({ process }) => process)
+  for (const each of [low, high])
+    await expect.poll(() => ask(each, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  await ask(low, 'SET b other')
+  await ask(high, 'SET a old', 'FLUSHALL', 'SET a new')
+  const undo = async () => (await holdfast('restore', at(low), '--before-flush')).err
+  expect(await undo()).toMatch(new RegExp(`^(?!.*Loading).*:${high.port} holds 1 key;`, 's'))
+  await ask(high, 'DEL a')
+  expect(await undo()).toContain('Loading')
+  expect([await ask(low, 'GET b'), await ask(high, 'GET a')]).toEqual(['other', 'old'])
+})
+
 test('database 0 comes back with its indexes, and a part of it names them', async () => {
   const server = await startHoldfast({ args: ['--backup-to', join(directory, 'indexed')] })
   await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
