@@ -4,7 +4,8 @@
  */
 import { afterAll, aroundEach } from 'vitest'
 import { tagged, untagged } from './one-slot.ts'
-import { RawClient } from './raw-client.ts'
+import { encodeRequest, RawClient } from './raw-client.ts'
+import type { Reply } from './reply.ts'
 
 const REFUSAL = new RegExp(
   [
@@ -30,7 +31,18 @@ RawClient.prototype.write = function (bytes) {
 }
 
 RawClient.prototype.next = async function (patienceMs) {
-  const reply = await next.call(this, patienceMs)
+  return judged(await next.call(this, patienceMs))
+}
+
+/** All replies are read first, or the next test that uses this connection would take them for its own. */
+RawClient.prototype.pipeline = async function (requests) {
+  this.write(Buffer.concat(requests.map(encodeRequest)))
+  const replies: Reply[] = []
+  while (replies.length < requests.length) replies.push(await next.call(this))
+  return replies.map(judged)
+}
+
+function judged(reply: Reply): Reply {
   if (reply.kind !== 'error' || !REFUSAL.test(reply.text)) return isInOneSlot ? untagged(reply) : reply
   throw Object.assign(new Error(reply.text), { name: 'Refusal' })
 }
