@@ -10,8 +10,9 @@ import type { Link, Member } from '../core/state.ts'
 /** More than the time between two calls. */
 const REVIEW_MS = 1000
 
-function linkOf({ inbound, isFailing }: Member): Link | null {
-  return isFailing ? null : inbound
+/** After a MEET, the link on which that came belongs to no node until its next packet. */
+function linkOf({ state }: Cluster, { id, inbound, isFailing }: Member): Link | null {
+  return isFailing ? null : (inbound ?? state.links.values().find(({ senderId }) => senderId === id) ?? null)
 }
 
 /** Returns a listener for the cron, which then ends the connections of such subscribers. */
@@ -21,12 +22,13 @@ export function watchForLostMessages({ clients }: Server, cluster: Cluster): () 
   return () => {
     let isLost = false
     for (const [node, { ledAt, link }] of senders) {
-      const hasChanged = linkOf(node) !== link || (link === null && !node.isVoter)
+      const hasChanged = linkOf(cluster, node) !== link || (link === null && !node.isVoter)
       isLost ||= hasChanged
       if (hasChanged || (!node.isVoter && node.dataReceived > ledAt + REVIEW_MS)) senders.delete(node)
     }
     for (const node of cluster.state.voters())
-      if (node !== cluster.state.myself) senders.set(node, { link: linkOf(node), ledAt: cluster.now() })
+      if (node !== cluster.state.myself)
+        senders.set(node, { link: linkOf(cluster, node), ledAt: cluster.now() })
     if (!isLost) return
     for (const client of clients.byId.values()) if (client.subscriptions() > 0) client.link?.dismiss()
   }
