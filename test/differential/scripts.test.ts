@@ -24,9 +24,15 @@ beforeAll(async () => {
   servers = await Promise.all([startRedis(), startHoldfast()])
 })
 
+/** After a failure, or a refusal of the shards, nothing may run on into the next test. */
+async function allEnded<T>(promises: Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises)
+  return Promise.all(promises)
+}
+
 async function both<T>(act: (client: RawClient) => Promise<T>, resp3: boolean): Promise<[T, T]> {
   const clients = await Promise.all(servers.map(server => server.connect({ resp3, patienceMs: 60_000 })))
-  const results = await Promise.all(clients.map(act))
+  const results = await allEnded(clients.map(act))
   for (const client of clients) client.close()
   return results as [T, T]
 }
@@ -45,7 +51,7 @@ describe.each([
     const [theirs, ours] = await both(async client => {
       await client.send('FLUSHALL')
       const requests = scripts.map(script => client.send('EVAL', script, 2, 'k1', 'k2', 'a1', 'a2'))
-      return (await Promise.all(requests)).map((reply, i) => `${scripts[i]}\n${show(reply)}`)
+      return (await allEnded(requests)).map((reply, i) => `${scripts[i]}\n${show(reply)}`)
     }, resp3)
     expect(ours).toEqual(theirs)
   })
@@ -63,7 +69,7 @@ describe.each([
 })
 
 async function answers(client: RawClient, requests: (string | number)[][]): Promise<string[]> {
-  const replies = await Promise.all(requests.map(request => client.send(...request)))
+  const replies = await allEnded(requests.map(request => client.send(...request)))
   return replies.map((reply, i) => `${requests[i]!.join(' ')}\n${show(reply)}`)
 }
 
