@@ -113,7 +113,7 @@ export abstract class Run<Plan> {
     const all = [...(this.auditor?.check() ?? []), ...own, ...this.overlooked]
     if (all.length > 0 || this.ending === null) return all
     // A full sync would hide this from all other checks.
-    const diverged = this.world.trace.find(line => /== CRITICAL ==|has diverged/.test(line))
+    const diverged = this.world.trace.find(tellsOfDivergence)
     demand(diverged === undefined, 'digest', () => diverged!)
     await this.hooks.ended?.(this.ending, this.tally)
     if (this.world.written)
@@ -200,4 +200,12 @@ export abstract class Run<Plan> {
     }
     return wrong
   }
+}
+
+/** A damaged command may fail before the checksum after it is read. Nothing of such a load is kept. */
+function tellsOfDivergence(line: string, at: number, trace: readonly string[]): boolean {
+  if (!line.includes('AOF-loading-client')) return /== CRITICAL ==|has diverged/.test(line)
+  const host = ` ${line.trim().split(' ')[1]} `
+  const ends = [`${host}Damage found in /appendonlydir`, `${host}Ready to accept`]
+  return !trace.find((each, i) => i > at && ends.some(end => each.includes(end)))?.includes(ends[0])
 }
