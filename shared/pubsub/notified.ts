@@ -1,3 +1,5 @@
+/** The channels of keyspace notifications, which servers and proxies treat apart from other messages. */
+
 const OF_NOTIFICATIONS = ['__keyspace@', '__keyevent@', '__subkeyspace', '__subkeyevent@']
 
 /** Whether a keyspace notification could match it. A pattern is judged by what precedes its wildcards. */
