@@ -96,7 +96,7 @@ export class Traffic {
   }
 
   private isOrdered({ flags, route }: CommandEntry): boolean {
-    if ((flags & blocking) !== 0 || route === 'first') return true
+    if ((flags & blocking) !== 0 || route === 'first' || route === 'query:first') return true
     return (flags & readonly) === 0 && this.talk.shards.ordersConnection
   }
 

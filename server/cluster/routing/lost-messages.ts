@@ -1,7 +1,7 @@
 /**
  * Messages cross the bus without acknowledgement, so some may be missing whenever another primary has failed,
  * or its link has ended, and until that link is back. A client of a proxy takes an open connection to mean
- * that it has missed nothing.
+ * that it has missed nothing. A mirror gets nothing from the bus.
  */
 import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'
@@ -30,6 +30,7 @@ export function watchForLostMessages({ clients }: Server, cluster: Cluster): () 
       if (node !== cluster.state.myself)
         senders.set(node, { link: linkOf(cluster, node), ledAt: cluster.now() })
     if (!isLost) return
-    for (const client of clients.byId.values()) if (client.subscriptions() > 0) client.link?.dismiss()
+    for (const client of clients.byId.values())
+      if (client.subscriptions() > 0 && !client.link?.isMirror) client.link?.dismiss()
   }
 }

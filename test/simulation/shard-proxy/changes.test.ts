@@ -55,6 +55,17 @@ test('with pipeline-order slot it does', () => {
   expect([scene.ask(scene.owner(B)!, `LLEN ${B}`), client.replies]).toEqual([':1', []])
 })
 
+test.each(['FT.SEARCH i *', 'FT.AGGREGATE i * LOAD 1 @n'])('%s waits for writes to any shard', query => {
+  const { connect, proxy, scene, world } = start('pipeline-order slot')
+  const client = connect('FT.CREATE i SCHEMA n NUMERIC', `GET ${A}`, `GET ${B}`)
+  world.network.cut(proxy.host, scene.owner(B)!.host)
+  client.sendAtOnce([`HSET ${B} n 42`, query])
+  world.run(200)
+  world.network.heal()
+  world.runUntil(() => client.replies.length === 2)
+  expect(stringsOf(client.replies[1]!)).toContain('42')
+})
+
 test('after MOVED, later requests do not overtake', () => {
   const { connect, freezeMap, move, proxy, scene, world } = start()
   const client = connect(`SET ${A} 1`)
@@ -228,6 +239,15 @@ test('a subscriber that came while another primary was cut off is closed when th
   world.network.heal()
   world.runUntil(() => subscriber.isClosed)
   expect(reasons()).toEqual(['missed-messages'])
+})
+
+test('a subscriber of notifications stays when two primaries without slot 0 lose their link', () => {
+  const { connect, scene, world } = start('', ['enable-debug-command yes'])
+  const subscriber = connect('PSUBSCRIBE *')
+  world.run(200)
+  scene.demand(scene.owner(B)!, `DEBUG CLUSTERLINK KILL FROM ${idOf(scene.owner(C)!)}`)
+  world.run(3000)
+  expect(subscriber.isClosed).toBe(false)
 })
 
 test('a command that the nodes get after the start of the proxy is routed by its own rule', () => {
