@@ -104,8 +104,8 @@ export class Cluster {
     socket.destroy()
   }
 
-  publish(type: Publication['type'], channel: Uint8Array, message: Uint8Array): void {
-    publish(this.state, { type, channel, message })
+  publish(publication: Omit<Publication, 'header'>): void {
+    publish(this.state, publication)
     this.perform(this.state.actions.splice(0))
   }
 

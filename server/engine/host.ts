@@ -20,6 +20,7 @@ import type { Waiting } from './waiting/waiting.ts'
 
 /** What the host needs of the engine that creates it. */
 interface HostEngine {
+  readonly ctx: { readonly client: Client; readonly inTransaction: boolean }
   readonly waiting: Waiting
   readonly timer: { readonly since: number }
   readonly propagation: Propagation
@@ -119,8 +120,10 @@ export class ServerHost implements CommandHost {
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
     const { inCluster, links } = this.server
     if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
+    const { client, inTransaction } = this.engine.ctx
+    const isRouted = client.link?.isRouted === true && !inTransaction
     if (message === undefined || !inCluster) this.engine.replicate(args, message !== undefined)
-    else links.broadcast(message === 'sharded', args.view(1), args.view(2))
+    else links.broadcast(message === 'sharded', args.view(1), args.view(2), isRouted)
   }
 
   private omitsHello(): boolean {

@@ -99,7 +99,8 @@ export function createNode(
     links: {
       passOn: () => replication.primary.feeder.feedAhead(),
       pause: paused => links.pause(paused),
-      broadcast: (sharded, channel, message) => clusterMode?.broadcast(sharded, channel, message),
+      broadcast: (sharded, channel, message, isRouted) =>
+        clusterMode?.broadcast(sharded, channel, message, isRouted),
     },
   })
   const routing = store.bool('cluster-enabled') ? new clusterCode!.Routing(server) : null

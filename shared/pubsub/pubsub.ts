@@ -11,7 +11,12 @@ import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { type Client, clientState } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 
-type Kind = 'plain' | 'numbered' | 'notification'
+/**
+ * - `numbered`: another server may have to finish its delivery, so the patterns are taken in order
+ * - `notification`: of the keyspace
+ * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
+ */
+type Kind = 'plain' | 'numbered' | 'notification' | 'stray'
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
@@ -89,18 +94,9 @@ export class PubSub {
 
   /**
    * Sends a message to the channel's subscribers, then to those of each matching pattern; returns the number
-   * of receivers. `isNumbered`: another server may have to finish this, so the patterns are taken in order.
+   * of receivers.
    */
-  publish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
-    return this.spread(channel, message, isNumbered ? 'numbered' : 'plain')
-  }
-
-  /** Publishes a keyspace notification. */
-  notify(channel: Uint8Array, message: Uint8Array): void {
-    this.spread(channel, message, 'notification')
-  }
-
-  private spread(channel: Uint8Array, message: Uint8Array, kind: Kind): number {
+  publish(channel: Uint8Array, message: Uint8Array, kind: Kind = 'plain'): number {
     let receivers = 0
     const name = latin1(channel)
     this.listeners.get(name)?.(message)
@@ -125,11 +121,15 @@ export class PubSub {
     return receivers
   }
 
+  notify(channel: Uint8Array, message: Uint8Array): void {
+    this.publish(channel, message, 'notification')
+  }
+
   /** Sends a message to the subscribers of a shard channel; returns their number. */
-  spublish(channel: Uint8Array, message: Uint8Array, isNumbered = false): number {
+  spublish(channel: Uint8Array, message: Uint8Array, kind: Kind = 'plain'): number {
     const subscribers = this.shardChannels.get(latin1(channel))
     if (subscribers === undefined) return 0
-    this.deliver(subscribers, [SMESSAGE, channel, message], isNumbered ? 'numbered' : 'plain')
+    this.deliver(subscribers, [SMESSAGE, channel, message], kind)
     return subscribers.size
   }
 
@@ -176,6 +176,10 @@ export class PubSub {
       const { link } = client
       if (link?.isMirror ? kind !== 'notification' : link?.feed?.admits(kind === 'numbered') === false)
         continue
+      if (kind === 'stray' && link?.isRouted) {
+        link.dismiss()
+        continue
+      }
       bytes[0] = client.resp3 ? PUSH : ARRAY
       if (share === null) this.clients.queue(client, bytes)
       else this.clients.queueShared(client, bytes, share)

@@ -190,7 +190,8 @@ function readPublication(type: Publication['type'], bytes: Buffer, last: Header 
   check(bytes.length >= start, 'a packet ends before its channel')
   const channelEnd = start + bytes.readUInt32BE(start - 8)
   checkLength(bytes, channelEnd + bytes.readUInt32BE(start - 4))
-  return { type, header, channel: bytes.subarray(start, channelEnd), message: bytes.subarray(channelEnd) }
+  const [channel, message] = [bytes.subarray(start, channelEnd), bytes.subarray(channelEnd)]
+  return { type, header, isDirect: bytes[HeaderAt.isDirect] === 1, channel, message }
 }
 
 function readId(bytes: Buffer, at: number): string {

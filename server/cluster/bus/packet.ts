@@ -144,6 +144,8 @@ export interface Publication {
   readonly type: 'publish' | 'publishshard'
   /** Null: the light header. */
   readonly header: Header | null
+  /** A proxy's client has sent it to the node at which the proxies' subscribers should be. */
+  readonly isDirect: boolean
   readonly channel: Uint8Array
   readonly message: Uint8Array
 }
@@ -188,6 +190,8 @@ export const HeaderAt = {
   port: 10,
   type: 12,
   gossipCount: 14,
+  /** In a publication, where Redis and Valkey leave these bytes empty in both kinds of header. */
+  isDirect: 15,
   currentEpoch: 16,
   configEpoch: 24,
   offset: 32,

@@ -109,9 +109,11 @@ export class ClusterMode implements BusPort {
     server.onResetStats.push(() => cluster.bus.resetStats())
   }
 
-  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
+  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, isRouted: boolean): void {
     if (sharded) this.router.stats.published(channel, message)
-    this.cluster.publish(sharded ? 'publishshard' : 'publish', channel, message)
+    // While slot 0 has no owner, the proxies' clients can meet only by the bus.
+    const isDirect = isRouted && (sharded || this.cluster.topology.owner(0) !== null)
+    this.cluster.publish({ type: sharded ? 'publishshard' : 'publish', isDirect, channel, message })
   }
 
   /**
@@ -272,13 +274,14 @@ export class ClusterMode implements BusPort {
     }
   }
 
-  private deliver({ type, channel, message }: Publication): void {
+  private deliver({ type, isDirect, channel, message }: Publication): void {
     const { pubsub, busy } = this.server
     const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
     const [name, text] = [kept(channel), kept(message)]
+    const kind = isDirect ? 'stray' : 'plain'
     this.turns.outsideScript(() => {
-      if (type === 'publish') return void pubsub.publish(name, text)
-      pubsub.spublish(name, text)
+      if (type === 'publish') return void pubsub.publish(name, text, kind)
+      pubsub.spublish(name, text, kind)
       this.router.stats.published(name, text)
     })
   }

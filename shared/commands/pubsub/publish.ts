@@ -23,8 +23,8 @@ export const publish = command<CommandContext>({
     if (hello) ctx.pubsub.hellos++
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
-    const isNumbered = ctx.host.keepMessage?.(args, false) === true
-    ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), isNumbered))
+    const kind = ctx.host.keepMessage?.(args, false) ? 'numbered' : 'plain'
+    ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), kind))
     ctx.host.replicate(args, 'plain')
   },
 })

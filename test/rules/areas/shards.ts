@@ -76,6 +76,12 @@ export const rules: Rule[] = [
     /not within 5000 ms/,
     ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasChanged', ''],
   ),
+  rule(
+    'a message that may have been overtaken closes its subscribers',
+    [CHANGES, 'after SUBSCRIBE, no message of the former primary follows a later one'],
+    /'second', 'first'/,
+    ['shared/pubsub/pubsub.ts', "kind === 'stray' && link?.isRouted", 'false'],
+  ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,
     'if (this.legs.mustSettle) this.invalidate()',

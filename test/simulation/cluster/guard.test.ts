@@ -126,7 +126,13 @@ test.each([
   const { a, b, connect } = cluster
   const claim = claimAs(b, flags)
   const [channel, message] = [Buffer.from('news'), Buffer.from('forged')]
-  const news = encode({ type: 'publish', header: header(clusterOf(b).state), channel, message })
+  const news = encode({
+    type: 'publish',
+    header: header(clusterOf(b).state),
+    isDirect: false,
+    channel,
+    message,
+  })
   const subscriber = connect(a)
   subscriber.ask('SUBSCRIBE news')
   if (state === 'is down') b.kill()

@@ -241,6 +241,32 @@ test('a subscriber that came while another primary was cut off is closed when th
   expect(reasons()).toEqual(['missed-messages'])
 })
 
+test.each([
+  ['SUBSCRIBE', 'PUBLISH'],
+  ['SSUBSCRIBE', 'SPUBLISH'],
+])('after %s, no message of the former primary follows a later one', (subscribe, publish) => {
+  const { connect, scene, world } = start()
+  const [former, publisher] = [scene.owner(A)!, connect('PING')]
+  world.run(200)
+  const { network } = world
+  const { carry } = network
+  const delayed: (() => void)[] = []
+  network.carry = (from, to, arrive, wanted) => {
+    const send = () => carry.call(network, from, to, arrive, wanted)
+    if (from === former.host && scene.servers.some(({ host }) => host === to)) delayed.push(send)
+    else send()
+  }
+  expect(publisher.ask(`${publish} ${A} first`)).toBe(':0')
+  scene.until(() => scene.nodesOf(0).some(node => node !== former && scene.ask(node, `GET ${A}`) === '$-1'))
+  world.run(500)
+  const subscriber = connect(`${subscribe} ${A}`)
+  expect(connect().ask(`${publish} ${A} second`)).toBe(':1')
+  network.carry = carry
+  for (const send of delayed) send()
+  world.runUntil(() => subscriber.isClosed || subscriber.replies.length > 1)
+  expect(subscriber.replies.map(reply => stringsOf(reply).at(-1))).toEqual(['second'])
+})
+
 test('a subscriber of notifications stays when two primaries without slot 0 lose their link', () => {
   const { connect, scene, world } = start('', ['enable-debug-command yes'])
   const subscriber = connect('PSUBSCRIBE *')

@@ -50,6 +50,7 @@ const packet: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({
     type: fc.constantFrom('publish', 'publishshard'),
     header: fc.option(header, { freq: 2 }),
+    isDirect: fc.boolean(),
     channel: bytes,
     message: bytes,
   }),
