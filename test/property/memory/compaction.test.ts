@@ -18,7 +18,6 @@ import { WorkerWritten } from '../../unit/keyspace/worker-written.ts'
 import { World } from '../keyspace/world.ts'
 
 const numRuns = Number(process.env.COMPACTION_RUNS ?? 1)
-const timeout = numRuns * 120_000
 
 function forSeeds(check: (seed: number) => void): void {
   fc.assert(fc.property(fc.noBias(fc.integer({ min: 1, max: 2 ** 30 })), check), {
@@ -81,7 +80,7 @@ function expectNothingLeft({ keyspace }: Subject, shaker: Shaker): void {
   expect([keyspace.arena.resident(), keyspace.arena.reserved]).toEqual([0, 0])
 }
 
-describe('compaction', { timeout }, () => {
+describe('compaction', () => {
   it('reaches every block of every type, and changes no reply', () => {
     forSeeds(seed => {
       const { subject, shaker } = shaken(seed)
