@@ -120,10 +120,10 @@ export class ServerHost implements CommandHost {
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
     const { inCluster, links } = this.server
     if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
+    if (message === undefined || !inCluster) return this.engine.replicate(args, message !== undefined)
     const { client, inTransaction } = this.engine.ctx
     const isRouted = client.link?.isRouted === true && !inTransaction
-    if (message === undefined || !inCluster) this.engine.replicate(args, message !== undefined)
-    else links.broadcast(message === 'sharded', args.view(1), args.view(2), isRouted)
+    links.broadcast(message === 'sharded', args.view(1), args.view(2), isRouted)
   }
 
   private omitsHello(): boolean {
