@@ -38,15 +38,17 @@ const resumptions = new Pace(4)
 /** The sockets that are read for that message. */
 const awaited = new Set<Socket>()
 
+function awaitEnding(socket: Socket): void {
+  if (socket.destroyed) return
+  awaited.add(socket)
+  handleOf(socket)?.readStart?.()
+}
+
 /** OpenSSL works on a message as soon as Node reads it, so the only way to put it off is not to read. */
 function putOffEndings(): void {
   for (const socket of awaited) {
     handleOf(socket)?.readStop?.()
-    resumptions.defer(() => {
-      if (socket.destroyed) return
-      awaited.add(socket)
-      handleOf(socket)?.readStart?.()
-    })
+    resumptions.defer(() => awaitEnding(socket))
   }
   awaited.clear()
 }
@@ -70,14 +72,16 @@ export function shakeHands(
     if (awaited.delete(outermost) && !endings.admits()) putOffEndings()
     return true
   }
+  const report = (reason: string, isUsual = false): void => {
+    if (!settle()) return
+    outcomes.failed({
+      level: isUsual ? 'verbose' : 'warning',
+      text: `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`,
+    })
+  }
   // The checks of a load balancer connect and leave without a word.
   const fail = (reason: string, isUsual = raw.bytesRead === 0): void => {
-    if (settle()) {
-      outcomes.failed({
-        level: isUsual ? 'verbose' : 'warning',
-        text: `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`,
-      })
-    }
+    report(reason, isUsual)
     outermost.destroy()
   }
   const timer = setTimeout(fail, seconds * 1000, `no TLS handshake within ${seconds} seconds`).unref()
@@ -94,15 +98,18 @@ export function shakeHands(
       rejectUnauthorized: authentication === 'yes',
     })
     outermost = socket
-    // By then Node has begun to read.
-    setImmediate(() => pending && awaited.add(socket))
+    // Node completes the write of its answer in the next round, and until then it would drop an alert.
+    process.nextTick(() => handleOf(socket)?.readStop?.())
+    setImmediate(awaitEnding, socket)
     // Node reports errors in TLS records only by `_tlsError`, also after the handshake.
     for (const event of ['error', '_tlsError']) socket.on(event, error => fail(failureOf(error)))
     socket.once('end', closed).once('close', closed)
     socket.once('secure', () => {
       const refusal = refuseCertificate(socket, authentication)
-      if (refusal !== null) fail(refusal)
-      else if (settle()) outcomes.secured(socket.pause())
+      if (refusal !== null) {
+        report(refusal)
+        setImmediate(closeWithAlert, socket)
+      } else if (settle()) outcomes.secured(socket.pause())
     })
   }
   raw.on('error', error => fail(failureOf(error)))
@@ -114,6 +121,12 @@ export function shakeHands(
   return () => {
     if (pending) fail('max number of clients reached', true)
   }
+}
+
+/** Sends close_notify, the only alert that Node has after the handshake. It does not wait for the client. */
+function closeWithAlert(socket: Socket): void {
+  socket.end()
+  setImmediate(() => socket.destroy())
 }
 
 /** With `tls-auth-clients optional` no certificate is required, but one that is shown must be valid. */
