@@ -52,6 +52,8 @@ export interface Relay {
   readonly loginAgeMs: number | undefined
   /** These have not run, and nor will an open transaction. @param redirect the server's error, or '' */
   withdrawn(requests: Args[], redirect: string): void
+  /** See `ClientState.isBound`. It may be told again. */
+  bound(): void
   left(ending: Ending): void
 }
 

@@ -156,6 +156,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
     const stop = replies.add(chunk, n, this.flow.room)
     this.hub.reach.isHeard = true
     this.flow.unackedBytes += n
+    if (this.state.isBound) this.relay?.bound()
     this.hasQuit = stop === 'quit'
     if (this.hasQuit) return this.close('client')
     if (stop === 'gap') return this.closeForGap()

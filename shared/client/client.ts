@@ -97,8 +97,6 @@ export type Queued = { entry: CommandEntry; args: Args }
 export interface MessageFeed {
   /** A message is about to be queued for it. False if that is left to a replay. */
   admits(isNumbered: boolean): boolean
-  /** Another connection redirects its invalidations to this one. */
-  bind(): void
 }
 
 /** What a server tells the link of a client that comes through a proxy (server/engine/proxied). */
@@ -148,6 +146,8 @@ export interface ProxiedClient {
   answered(reply: Uint8Array): void
   /** The server turns to something else; with `mayShare`, to the next connection's requests. */
   endBatch(mayShare?: boolean): void
+  /** Another connection redirects its invalidations to this one. */
+  bind(): void
   /** Ends the connection, but not the session. */
   dismiss(): void
   /** It will be closed for a change of role; and its last reply has been sent. */

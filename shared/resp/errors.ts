@@ -5,6 +5,7 @@ export const errors = {
   syntax: 'ERR syntax error',
   wrongType: 'WRONGTYPE Operation against a key holding the wrong kind of value',
   notInteger: 'ERR value is not an integer or out of range',
+  noRedirectTarget: 'ERR The client ID you want redirect to does not exist',
   notFloat: 'ERR value is not a valid float',
   outOfRange: 'ERR value is out of range',
   positive: 'ERR value is out of range, must be positive',

@@ -12,6 +12,11 @@ export function invalidation(keys: Uint8Array): Uint8Array {
   return Buffer.concat([PUSH, keys])
 }
 
+/** The keys of an `invalidation`; null for any other value. */
+export function invalidatedKeys(value: Uint8Array): Uint8Array | null {
+  return PUSH.every((byte, i) => value[i] === byte) ? value.subarray(PUSH.length) : null
+}
+
 export function messageOf(keys: Uint8Array): Uint8Array {
   return Buffer.concat([MESSAGE, keys])
 }

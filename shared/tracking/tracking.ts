@@ -78,7 +78,7 @@ export class Tracking {
     client.set(clientState.tracking)
     this.tracked.add(client)
     this.known.add(client)
-    this.clients.byId.get(mode.redirect)?.link?.feed?.bind()
+    this.clients.byId.get(mode.redirect)?.link?.bind()
     for (const prefix of mode.prefixes) {
       const hearing = this.prefixes.get(prefix)
       if (hearing === undefined) this.prefixes.set(prefix, new Set([client]))
@@ -226,8 +226,10 @@ export class Tracking {
     if (target === undefined || target.has(clientState.closed)) {
       mode.broken = true
       if (client.resp3) clients.queue(client, redirectionBroken(mode.redirect), true)
-    } else if (target.resp3) clients.queue(target, invalidation(list), true)
-    else if (mode.redirect !== 0 && target.has(clientState.subscribed))
+    } else if (target.resp3 || (mode.redirect !== 0 && target.link?.isRouted)) {
+      // Only the proxy before shards knows whether its client has subscribed, and makes a message of it.
+      clients.queue(target, invalidation(list), true)
+    } else if (mode.redirect !== 0 && target.has(clientState.subscribed))
       clients.queue(target, messageOf(list), true)
   }
 }

@@ -220,15 +220,17 @@ test('a client that has closed its side pops no later element, and gets the repl
   expect(await outcomeAt(url)).toEqual(await outcomeAt(server))
 })
 
-/** What each connection receives after each line of a case of `PUSHES`. */
+/** What each connection receives after each line of a case of `PUSHES`, in which <r> is the ID of `r`. */
 async function hear(at: ServerProcess, text: string, resp3: boolean): Promise<string[]> {
   await at.send('FLUSHALL')
   const clients = new Map<string, RawClient>()
+  let receiverId = ''
   const heard: string[] = []
   for (const [, name, requests, count] of text.matchAll(/^\s*(\w): ?(.*?)(?: ?=> (\d+))?$/gm)) {
     if (!clients.has(name)) clients.set(name, await at.connect({ resp3: resp3 || name === 't' }))
     const client = clients.get(name)!
-    const batch = requests === '' ? [] : requestsOf(requests)
+    if (name === 'r') receiverId ||= String(plain(await client.send('CLIENT', 'ID')))
+    const batch = requests === '' ? [] : requestsOf(requests.replaceAll('<r>', receiverId))
     const replies = await exchange(client, batch)
     while (replies.length < Number(count ?? 0)) replies.push(await client.next())
     heard.push(`${name}: ${requests}`, ...replies.map(show))

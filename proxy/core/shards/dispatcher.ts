@@ -4,6 +4,7 @@
  */
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
 import { WINDOW } from '../flow.ts'
@@ -22,8 +23,9 @@ import { Valve } from './valve.ts'
 /** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
 const HELD_MAX = 4 * WINDOW
 const HOARDS = 'replies wait behind a redirected request, and client-buffer-budget is used up'
+const [PUSH] = Buffer.from('>')
 const STRANGER_BYTES_MAX = 1 << 20
-/** The longest pause after redirects that follow each other. */
+/** The longest pause between tries. */
 const REST_MAX_MS = 64
 
 export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEvents {
@@ -172,11 +174,19 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   pushed(buf: Uint8Array, from: number, to: number): void {
-    this.output.push(buf, from, to)
+    const keys = this.state.isResp3 || buf[from] !== PUSH ? null : invalidatedKeys(buf.subarray(from, to))
+    if (keys === null) return this.output.push(buf, from, to)
+    const message = messageOf(keys)
+    if (this.traffic.subscriptions.leg !== null) this.output.push(message, 0, message.length)
+  }
+
+  bound(): void {
+    if (this.state.isBound) return
+    this.state.isBound = true
+    for (const shard of this.shards.map.owners) this.legs.at(shard)
   }
 
   withdrawn(calls: readonly Call[], redirect: string): void {
-    const { host } = this.shards
     const [first] = calls
     const [kind, slot, shardId] = redirect.split(' ')
     for (const call of calls) this.legs.landed(call)
@@ -188,12 +198,16 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.traffic.withdrawn()
     this.flushSoon()
     if (redirect === '') return
-    host.stats.redirects++
+    this.shards.host.stats.redirects++
     this.redirect = redirect
     // The nodes tell the proxy of a change themselves, but not before they act on it.
-    if (++this.redirects === 1 || this.isResting) return
+    if (++this.redirects > 1) this.rest(this.redirects - 1)
+  }
+
+  rest(tries: number): void {
+    if (this.isResting) return
     this.isResting = true
-    host.ports.timers.after(Math.min(REST_MAX_MS, 2 ** (this.redirects - 2)), () => {
+    this.shards.host.ports.timers.after(Math.min(REST_MAX_MS, 2 ** (tries - 1)), () => {
       this.isResting = false
       this.flushSoon()
     })
@@ -240,6 +254,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   /** A view of the cluster has changed. */
   remap(haveSlotsMoved: boolean): void {
     const { legs, shards, state } = this
+    if (haveSlotsMoved && !state.isMovable)
+      return this.close({ reason: 'state', trouble: 'slots have moved, and it tracks with REDIRECT' })
     legs.mustSettle ||= haveSlotsMoved
     if (haveSlotsMoved) this.traffic.transaction.remap()
     legs.rescue()

@@ -28,6 +28,8 @@ export interface Conversation extends Gatherer {
   readonly isLoggedIn: boolean
   /** CLIENT CACHING, if the running request follows that. */
   caching: Args | null
+  /** Takes no step for a while, which grows with the number of tries that have failed. */
+  rest(tries: number): void
   /** Nothing of the errand may follow. */
   close(ending: Ending): void
 }

@@ -17,6 +17,7 @@ export interface LegEvents {
   replied(call: Call, buf: Uint8Array, from: number, to: number): void
   pushed(buf: Uint8Array, from: number, to: number): void
   withdrawn(calls: readonly Call[], redirect: string): void
+  bound(): void
   left(leg: Leg, ending: Ending): void
   /** Whether it has to stop reading from its server. */
   isFull(leg: Leg): boolean
@@ -115,6 +116,10 @@ export class Leg implements Peer, Relay {
     for (const [i, call] of calls.entries()) call.withdrawn = requests[i]!
     this.supplied = null
     this.events.withdrawn(calls, redirect)
+  }
+
+  bound(): void {
+    this.events.bound()
   }
 
   left(ending: Ending): void {

@@ -16,6 +16,8 @@ import type { Scripts } from './scripts.ts'
 import type { ClusterShard, SlotMap } from './slot-map.ts'
 
 const ASKING = Args.of('ASKING')
+/** The legs with a client's subscriptions have its ID plus this, which is above all clients' IDs. */
+export const SIDE_IDS: number = 2 ** 45
 
 /** What a client needs of its cluster. */
 export interface Shards {
@@ -79,7 +81,9 @@ export class Legs {
 
   private open(shard: ClusterShard, legs: Map<ClusterShard, Leg>): Leg {
     const isMain = legs === this.main
-    const leg = new Leg(shard, this.identity, isMain ? this.clientId : 0, legs === this.mirrors, this.events)
+    const isMirror = legs === this.mirrors
+    const id = isMirror ? 0 : this.clientId + (isMain ? 0 : SIDE_IDS)
+    const leg = new Leg(shard, this.identity, id, isMirror, this.events)
     leg.session.state.inherit(this.state, isMain)
     legs.set(shard, leg)
     shard.begin(leg.session)

@@ -1,7 +1,6 @@
 /** What is refused before shards although its route does not say so. `holdfast check` judges by it too. */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
-import { type Args, keywordOf } from '../../../shared/resp/args.ts'
-import { wordsOf } from './errand.ts'
+import type { Args } from '../../../shared/resp/args.ts'
 
 /** It may be in a transaction of any slot. */
 export function isPlaceless({ name, route }: CommandEntry, args: Args): boolean {
@@ -12,8 +11,4 @@ export function isPlaceless({ name, route }: CommandEntry, args: Args): boolean 
 /** Its keys give a transaction its slot. A command that is neither this nor placeless cannot be in one. */
 export function isPlaced({ route }: CommandEntry): boolean {
   return /^(keys|channel|split)/.test(route!)
-}
-
-export function redirectsTracking(name: string, args: Args): boolean {
-  return name === 'client|tracking' && wordsOf(args).map(keywordOf).includes('REDIRECT')
 }

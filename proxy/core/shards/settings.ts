@@ -3,23 +3,30 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { type Notable, silencesReplies } from '../notable.ts'
 import { isErrorReply } from './call.ts'
-import { ask, type Conversation, type Errand, PING, refuse, repeatAt, wordsOf } from './errand.ts'
-import { redirectsTracking } from './refusals.ts'
+import { ask, type Conversation, type Errand, PING, repeatAt, wordsOf } from './errand.ts'
+import { redirect, redirectionIn } from './redirection.ts'
 import { ANY_SLOT } from './routes.ts'
 
-const NO_REDIRECT = 'ERR With shards, tracking has no REDIRECT: use RESP3, in which invalidations are pushed'
+const TRACKING_OFF = Args.of('CLIENT', 'TRACKING', 'OFF')
 const REPLY_ON = Args.of('CLIENT', 'REPLY', 'ON')
 
 export function settingOf(args: Args): Notable {
   return { number: -1, kind: 'setting', name: args.keyword(0), words: wordsOf(args), at: 0 }
 }
 
-export function* changeSetting(talk: Conversation, { name }: CommandEntry, args: Args): Errand {
+export function* changeSetting(talk: Conversation, entry: CommandEntry, args: Args): Errand {
+  const { name } = entry
   const { legs, output, state } = talk
   const setting = settingOf(args)
   const isTracking = name === 'client|tracking'
   if (name === 'client|reply') return yield* switchReplies(talk, args)
-  if (redirectsTracking(name, args)) return yield* refuse(talk, NO_REDIRECT)
+  const redirection = isTracking ? redirectionIn(args) : null
+  if (redirection !== null) {
+    if (!(yield* redirect(talk, redirection))) return
+    if (args.is(2, 'OFF')) return yield* changeSetting(talk, entry, TRACKING_OFF)
+    state.apply(setting)
+    return output.reply('+OK\r\n')
+  }
   const { leg, reply } = yield* ask(talk, args, ANY_SLOT)
   if (isErrorReply(reply)) return output.reply(reply)
   if (name === 'client|caching') {

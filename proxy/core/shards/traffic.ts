@@ -180,6 +180,9 @@ export class Traffic {
     if (name === 'reset' && output.muted > 1) output.muted = 0
     output.reply(name === 'quit' ? '+OK\r\n' : '+RESET\r\n')
     if (name === 'quit') return this.talk.close({ reason: 'client', trouble: '' })
+    // The shards would lose sight of it, but it stays the receiver of invalidations.
+    if (state.isBound)
+      return this.talk.close({ reason: 'state', trouble: 'RESET after tracking with REDIRECT' })
     legs.dropAll()
     state.apply(settingOf(args))
     this.subscriptions.clear()

@@ -3,7 +3,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState, type ProxiedClient } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { MARKS_VERSION } from '../../../shared/resp/proxy-messages.ts'
+import { MARKS_VERSION, NOTES } from '../../../shared/resp/proxy-messages.ts'
 import {
   type Attachment,
   FAREWELL,
@@ -70,6 +70,7 @@ export class ProxyLink implements ProxiedClient {
   private redirect = ''
   /** The proxy passes its bytes on unread. */
   private isRaw = false
+  private isBound = false
 
   constructor(
     links: ProxyLinks,
@@ -266,6 +267,12 @@ export class ProxyLink implements ProxiedClient {
     if (!this.isStale()) this.recorder?.tidy()
   }
 
+  bind(): void {
+    if (this.version < MARKS_VERSION) return
+    this.isBound = true
+    if (!this.isRaw) this.server.clients.queue(this.client, latin1Bytes(`${NOTES.bound}\r\n`))
+  }
+
   dismiss(): void {
     this.links.waiting.dismissals.add(this.client)
   }
@@ -295,7 +302,7 @@ export class ProxyLink implements ProxiedClient {
     if (this.feed !== null) links.feeds.remove(this.feed)
     if (links.open.get(id) !== this) return
     links.open.delete(id)
-    const isKilled = client.cutAt !== 0 || client.has(closeAfterReply) || this.feed?.isBound
+    const isKilled = client.cutAt !== 0 || client.has(closeAfterReply) || this.isBound
     if (isKilled && !this.isMoved && client.lastCommand?.name !== 'quit') links.noteKilled(id)
   }
 }

@@ -46,7 +46,7 @@ type Options = Omit<TrackingMode, 'broken' | 'caching'> & {
 }
 
 /** Parses the options from argument 3 on; returns them, or an error. */
-function readOptions({ clients }: CommandContext, args: Args): Options | string {
+function readOptions({ client, clients }: CommandContext, args: Args): Options | string {
   let redirect = 0
   const prefixes: string[] = []
   const seen = { BCAST: false, OPTIN: false, OPTOUT: false, NOLOOP: false }
@@ -60,7 +60,10 @@ function readOptions({ clients }: CommandContext, args: Args): Options | string 
       const id = args.int64(++i)
       if (id === null) return errors.notInteger
       redirect = Number(id)
-      if (!clients.byId.has(redirect)) return 'ERR The client ID you want redirect to does not exist'
+      const target = clients.byId.get(redirect)
+      // Any other connection is at one shard only.
+      if (target === undefined || (client.link?.isRouted && !target.link?.isRouted))
+        return errors.noRedirectTarget
     } else return errors.syntax
   }
   const { BCAST: broadcast, OPTIN: optin, OPTOUT: optout, NOLOOP: noLoop } = seen

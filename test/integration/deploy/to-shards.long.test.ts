@@ -95,8 +95,6 @@ test('the check names what shards refuse, and the data, users and settings move 
   await operator.acl('SETUSER', 'shop', 'on', '>pass-of-shop', '~shop:*', '+@all', '-@admin', '(~log:* +get)')
   await operator.config('SET', 'maxmemory', '1gb', 'maxmemory-policy', 'volatile-lru', 'timeout', '600')
   await operator.sunion('a', 'b')
-  const tracked = connect(oldUrl)
-  await tracked.client('TRACKING', 'ON', 'REDIRECT', await operator.client('ID'))
 
   const endCheck = await begin(wordsOf('check'), 'Watching')
   expect(await failing(oldUrl)).toEqual([])
@@ -109,15 +107,13 @@ test('the check names what shards refuse, and the data, users and settings move 
   expect([code, [...blamed].sort()]).toEqual([2, refused])
   expect(out).toContain(/^blocker: RENAME .*\[/m.exec(page)![0].replace('12 times', '1 time'))
   expect(out).toMatch(/MSET has .*"a" and "b".*cross-shard-writes/)
-  expect(out).toMatch(/CLIENT TRACKING has REDIRECT: 1 time.*user=shop/)
   expect(out).toContain('LATENCY LATEST is about one node: 1 time')
   expect(out).toContain('Database 3 has 0 keys and got 2 requests')
   expect(out).toMatch(/ran earlier but not during the watch: .*SUNION \(1 time\)/)
-  // The cases, the database, the tracking and LATENCY: none is of the deployment's own processes.
-  expect(out).toContain(`${refused.length + 3} things would be refused`)
+  // The cases, the database and LATENCY: none is of the deployment's own processes.
+  expect(out).toContain(`${refused.length + 2} things would be refused`)
   expect(out + err).not.toMatch(/a-private-value|pass-of/)
 
-  tracked.disconnect()
   await operator.flushall()
   const shop = connect(oldUrl)
   const endNext = await begin([...wordsOf('check'), '--cross-shard-writes'], 'Watching')

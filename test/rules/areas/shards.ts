@@ -19,6 +19,7 @@ const rule = (name: string, scenario: Rule['scenario'], fails: RegExp, ...off: E
   fails,
 })
 const mend = rowsIn(MENDS)
+const redirection = rowsIn('simulation/shard-proxy/redirection.test.ts')
 const gathering = rowsIn('simulation/shard-proxy/gatherings.test.ts')
 
 export const rules: Rule[] = [
@@ -95,6 +96,11 @@ export const rules: Rule[] = [
   mend('CLIENT CACHING holds for a key that has moved ahead of its slot', /expected '' to be '!'/, [
     'shared/tracking/tracking.ts',
     "last === 'asking'",
+    'false',
+  ]),
+  redirection('both connections close when a slot has moved', /to deeply equal \[ true, true \]/, [
+    DISPATCHER,
+    'haveSlotsMoved && !state.isMovable',
     'false',
   ]),
   mend('EXEC aborts if the watched slot has been elsewhere', /to be '\*-1'/, [

@@ -4,7 +4,7 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import { isPlaced, isPlaceless, redirectsTracking } from '../../../../proxy/core/shards/refusals.ts'
+import { isPlaced, isPlaceless } from '../../../../proxy/core/shards/refusals.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
@@ -34,7 +34,6 @@ export const REASONS = {
   inTransaction: ['cannot be part of a transaction', 'Send it by itself.'],
   node: ['is about one node', 'Send it to each node instead of the URL.'],
   database: ['needs a database other than 0', PREFIX],
-  redirect: ['has REDIRECT', 'Use RESP3, in which invalidations are pushed on the same connection.'],
 } as const
 
 export interface Objection {
@@ -56,7 +55,7 @@ const OF_DEPLOYMENT = new Set(
 )
 const NO_CLUSTER = /^#!.*[=,]no-cluster\b/
 
-export function spelling({ name }: Pick<CommandEntry, 'name'>): string {
+export function spelling({ name }: CommandEntry): string {
   return upperCase(name.replace('|', ' '))
 }
 
@@ -112,12 +111,11 @@ export class Judge {
   }
 
   private reasonAgainst(entry: CommandEntry, args: Args, places: Place[]): Objection['reason'] | null {
-    const { name, route } = entry
+    const { route } = entry
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
     if (isQueued && !isPlaceless(entry, args) && !isPlaced(entry)) return 'inTransaction'
     if (isQueued && asksAllShards(entry, args)) return 'inTransaction'
-    if (redirectsTracking(name, args)) return 'redirect'
     const reason = reasonOfNode(entry, args)
     if (reason !== null || places.length < 2) return reason
     if (!route?.startsWith('split')) return 'slots'

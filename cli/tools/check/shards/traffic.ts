@@ -8,7 +8,7 @@ import type { CommandTable } from '../../../../shared/command/table.ts'
 import { utf8 } from '../../../../shared/config/split-args.ts'
 import { excerpt } from '../../../../shared/health/words.ts'
 import { Args } from '../../../../shared/resp/args.ts'
-import { Judge, type Objection, spelling } from './judge.ts'
+import { Judge, type Objection } from './judge.ts'
 import type { MonitorLine } from './monitor-lines.ts'
 
 const CLIENTS_NAMED = 5
@@ -35,7 +35,7 @@ class Connection {
 
   constructor(addr: string) {
     this.fields = { addr }
-    this.judge = new Judge(objection => this.object(objection, 1))
+    this.judge = new Judge(objection => this.object(objection))
   }
 
   /** A sentinel, a server or a tool of the deployment. */
@@ -52,8 +52,8 @@ class Connection {
     return [fields.addr!.replace(/:\d+$/, ''), ...details].join(' ')
   }
 
-  object(example: Objection, count: number): void {
-    this.objections.getOrInsert(`${example.reason} ${example.subject}`, { example, count: 0 }).count += count
+  private object(example: Objection): void {
+    this.objections.getOrInsert(`${example.reason} ${example.subject}`, { example, count: 0 }).count++
   }
 
   /** A short connection is in no list. */
@@ -110,8 +110,6 @@ export class Traffic {
       const connection = this.at(fields.addr)
       Object.assign(connection.fields, fields)
       if (fields.db !== '0') connection.requests.getOrInsert(Number(fields.db), 0)
-      if (Number(fields.redir) > 0 && this.lists === 1)
-        connection.object({ reason: 'redirect', subject: spelling({ name: 'client|tracking' }), keys: [] }, 1)
     }
     // Its last lines may still be on their way.
     for (const [from, { seenAt }] of this.connections) if (seenAt < this.lists - 2) this.retire(from)

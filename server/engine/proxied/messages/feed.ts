@@ -25,7 +25,6 @@ const NOT_KEPT = 'the primary does not have all messages since then'
 const CLOCK_LAG_US = 1000
 
 export class Feed implements MessageFeed, Follower {
-  isBound = false
   /** `plain`: the proxy takes no notes. `broken`: it has been told of a gap, and nothing more happens. */
   private phase: 'restoring' | 'started' | 'plain' | 'broken' = 'restoring'
   private replay: Replay | null = null
@@ -155,11 +154,6 @@ export class Feed implements MessageFeed, Follower {
       if (replay.isDone) this.replay = null
     }
     return this.replay === null
-  }
-
-  bind(): void {
-    this.isBound = true
-    this.tell(latin1Bytes(`${NOTES.bound}\r\n`))
   }
 
   private break(why: string): void {

@@ -1,0 +1,99 @@
+/* CLIENT TRACKING with REDIRECT, whose receiver is at another proxy. */
+import { expect, test } from 'vitest'
+import { VirtualClient } from '../world/client.ts'
+import { ProxyMachine } from '../world/proxy-machine.ts'
+import { A, B, C, start, stringsOf } from './start.ts'
+
+const UNKNOWN = '-ERR The client ID you want redirect to does not exist'
+
+function startPair() {
+  const it = start()
+  const other = new ProxyMachine(it.world, '10.0.3.2', [], `shards ${it.scene.servers[0].host}`)
+  other.boot()
+  it.world.runUntil(() => other.node.backend.connected === it.scene.servers.length)
+  const receiver = new VirtualClient(it.world, other.host)
+  const id = receiver.ask('CLIENT ID')!.slice(1)
+  const reader = it.connect()
+  return {
+    ...it,
+    other,
+    receiver,
+    reader,
+    id,
+    track(to = id): void {
+      expect(reader.ask(`CLIENT TRACKING ON REDIRECT ${to}`)).toBe('+OK')
+      reader.ask(`MGET ${A} ${B} ${C}`)
+    },
+    /** Changes a key at each shard, and returns those of which the receiver hears. */
+    changeAll(): string[] {
+      it.connect(...[A, B, C].map(key => `INCR ${key}`))
+      it.world.run(50)
+      return receiver.replies.splice(0).map(reply => stringsOf(reply).join(' '))
+    },
+  }
+}
+
+const ALL = [A, B, C].map(key => `message __redis__:invalidate ${key}`)
+
+test('the receiver hears of the keys of every shard, while it is subscribed', () => {
+  const it = startPair()
+  it.track()
+  expect(it.changeAll()).toEqual([])
+  it.receiver.ask('SUBSCRIBE __redis__:invalidate')
+  it.reader.ask(`MGET ${A} ${B} ${C}`)
+  expect(it.changeAll()).toEqual(ALL)
+})
+
+test('the ID that CLIENT LIST shows for a subscriber names it too', () => {
+  const it = startPair()
+  it.receiver.ask('SUBSCRIBE __redis__:invalidate')
+  it.track(/id=(\d+) .* flags=P/.exec(it.reader.ask('CLIENT LIST')!)![1])
+  expect(it.changeAll()).toEqual(ALL)
+})
+
+test('a connection to one node cannot be the receiver', () => {
+  const { reader, scene, world } = startPair()
+  const direct = new VirtualClient(world, scene.owner(A)!.host)
+  expect(reader.ask(`CLIENT TRACKING ON REDIRECT ${direct.ask('CLIENT ID')!.slice(1)}`)).toBe(UNKNOWN)
+})
+
+test('tracking does not begin while the receiver is out of reach of a shard', () => {
+  const it = startPair()
+  const unused = [A, B, C].map(key => it.scene.owner(key)!)
+  const away = unused.find(node => !it.scene.ask(node, 'CLIENT LIST')!.includes(`id=${it.id} `))!
+  it.world.network.cut(away.host, it.other.host)
+  expect([it.reader.ask(`CLIENT TRACKING ON REDIRECT ${it.id}`), it.reasons()]).toEqual([null, ['state']])
+})
+
+type Pair = ReturnType<typeof startPair>
+
+test.each<[string, (it: Pair) => void]>([
+  ['a slot has moved', it => it.move(B, it.scene.owner(C)!)],
+  ['a primary has failed', it => it.scene.owner(B)!.kill()],
+  ['a primary has handed over', it => it.scene.elect(it.scene.b[1], '')],
+])('both connections close when %s', (_, change) => {
+  const it = startPair()
+  it.receiver.ask('SUBSCRIBE __redis__:invalidate')
+  it.track()
+  it.world.run(5000)
+  expect([it.reader.isClosed, it.receiver.isClosed]).toEqual([false, false])
+  change(it)
+  it.world.run(5000)
+  expect([it.reader.isClosed, it.receiver.isClosed]).toEqual([true, true])
+})
+
+test('the receiver closes after RESET', () => {
+  const it = startPair()
+  it.track()
+  expect(it.receiver.ask('RESET')).toBe('+RESET')
+  it.world.run(50)
+  expect(it.receiver.isClosed).toBe(true)
+})
+
+test('after tracking has ended, the reader stays open when a slot moves', () => {
+  const it = startPair()
+  it.track()
+  expect(it.reader.ask(`CLIENT TRACKING OFF REDIRECT ${it.id}`)).toBe('+OK')
+  it.move(B, it.scene.owner(C)!)
+  expect(it.reader.ask(`INCR ${B}`)).toBe(':1')
+})
