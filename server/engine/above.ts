@@ -37,9 +37,9 @@ export interface ServerLinks {
   passOn(): void
   /** Stops or resumes reading, as a slow script is first suspended and ends. */
   pause(paused: boolean): void
-  /**
-   * Sends a message of pub/sub to the other nodes; called only in a cluster.
-   * @param isRouted a proxy has chosen this node for the message, not for a script or transaction around it
-   */
-  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, isRouted: boolean): void
+  /** Sends a message of pub/sub to the other nodes; called only in a cluster. */
+  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, routed: Routed): void
 }
+
+/** Whether a proxy has chosen this node for a message `alone`, or for a script or transaction around it. */
+export type Routed = 'alone' | 'nested' | null

@@ -122,8 +122,8 @@ export class ServerHost implements CommandHost {
     if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
     if (message === undefined || !inCluster) return this.engine.replicate(args, message !== undefined)
     const { client, inTransaction } = this.engine.ctx
-    const isRouted = client.link?.isRouted === true && !inTransaction
-    links.broadcast(message === 'sharded', args.view(1), args.view(2), isRouted)
+    const routed = !client.link?.isRouted ? null : inTransaction ? 'nested' : 'alone'
+    links.broadcast(message === 'sharded', args.view(1), args.view(2), routed)
   }
 
   private omitsHello(): boolean {

@@ -176,7 +176,8 @@ export class PubSub {
       const { link } = client
       if (link?.isMirror ? kind !== 'notification' : link?.feed?.admits(kind === 'numbered') === false)
         continue
-      if (kind === 'stray' && link?.isRouted) {
+      // One that is dismissed has missed a message, so it gets no later one.
+      if (link?.isRouted && (kind === 'stray' || client.has(clientState.closeAfterReply))) {
         link.dismiss()
         continue
       }

@@ -23,6 +23,7 @@ import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
+import type { Routed } from '../../engine/above.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -109,10 +110,12 @@ export class ClusterMode implements BusPort {
     server.onResetStats.push(() => cluster.bus.resetStats())
   }
 
-  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, isRouted: boolean): void {
+  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, routed: Routed): void {
     if (sharded) this.router.stats.published(channel, message)
-    // While slot 0 has no owner, the proxies' clients can meet only by the bus.
-    const isDirect = isRouted && (sharded || this.cluster.topology.owner(0) !== null)
+    const { topology } = this.cluster
+    const home = sharded ? topology.myself : topology.owner(0)
+    // Without an owner of slot 0, or from a script at another shard, it reaches subscribers only by the bus.
+    const isDirect = routed === 'alone' ? home !== null : routed === 'nested' && home === topology.myself
     this.cluster.publish({ type: sharded ? 'publishshard' : 'publish', isDirect, channel, message })
   }
 

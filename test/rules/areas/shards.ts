@@ -81,7 +81,7 @@ export const rules: Rule[] = [
     'a message that may have been overtaken closes its subscribers',
     [CHANGES, 'after SUBSCRIBE, no message of the former primary follows a later one'],
     /'second', 'first'/,
-    ['shared/pubsub/pubsub.ts', "kind === 'stray' && link?.isRouted", 'false'],
+    ['shared/pubsub/pubsub.ts', "(kind === 'stray' ||", '('],
   ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,

@@ -242,10 +242,13 @@ test('a subscriber that came while another primary was cut off is closed when th
 })
 
 test.each([
-  ['SUBSCRIBE', 'PUBLISH'],
-  ['SSUBSCRIBE', 'SPUBLISH'],
-])('after %s, no message of the former primary follows a later one', (subscribe, publish) => {
+  ['SUBSCRIBE', [`PUBLISH ${A} first`]],
+  ['SSUBSCRIBE', [`SPUBLISH ${A} first`]],
+  ['a transaction', ['MULTI', `PUBLISH ${A} first`, 'EXEC']],
+  ['a transaction for a shard channel', ['MULTI', `SPUBLISH ${A} first`, 'EXEC']],
+])('after %s, no message of the former primary follows a later one', (_, first) => {
   const { connect, scene, world } = start()
+  const prefix = /SPUBLISH/.test(first.join()) ? 'S' : ''
   const [former, publisher] = [scene.owner(A)!, connect('PING')]
   world.run(200)
   const { network } = world
@@ -256,11 +259,13 @@ test.each([
     if (from === former.host && scene.servers.some(({ host }) => host === to)) delayed.push(send)
     else send()
   }
-  expect(publisher.ask(`${publish} ${A} first`)).toBe(':0')
+  expect(first.map(line => publisher.ask(line)).at(-1)).toMatch(/:0$/)
+  // This one is not marked, and must not follow the gap.
+  if (prefix === '') expect(scene.ask(former, `PUBLISH ${A} after`)).toBe(':0')
   scene.until(() => scene.nodesOf(0).some(node => node !== former && scene.ask(node, `GET ${A}`) === '$-1'))
   world.run(500)
-  const subscriber = connect(`${subscribe} ${A}`)
-  expect(connect().ask(`${publish} ${A} second`)).toBe(':1')
+  const subscriber = connect(`${prefix}SUBSCRIBE ${A}`)
+  expect(connect().ask(`${prefix}PUBLISH ${A} second`)).toBe(':1')
   network.carry = carry
   for (const send of delayed) send()
   world.runUntil(() => subscriber.isClosed || subscriber.replies.length > 1)
