@@ -1,6 +1,7 @@
 /** What a client has set on its connection, as far as the replies show, and how to set it on another. */
 import { type Args, keywordOf } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
+import { INVALIDATIONS } from '../../shared/tracking/messages.ts'
 import { Holdings } from './holdings.ts'
 import type { Notable } from './notable.ts'
 
@@ -56,7 +57,7 @@ export class ClientState {
 
   /** Tracking with REDIRECT rests on the ID of a connection, which another server does not know. */
   get isMovable(): boolean {
-    if (this.isBound || this.subscriptions.get('SUBSCRIBE')?.has('__redis__:invalidate')) return false
+    if (this.isBound || this.subscriptions.get('SUBSCRIBE')?.has(INVALIDATIONS)) return false
     return ![...this.tracking.values()].flat().some(word => keywordOf(word) === 'REDIRECT')
   }
 

@@ -111,6 +111,8 @@ export interface ProxiedClient {
   readonly isMirror: boolean
   /** The slots that such a proxy takes for this shard's, as in PROXY SLOTS. */
   expectedSlots: string
+  /** See `bind`. */
+  readonly isBound: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
   readonly sentAt: number
   /** Null behind a proxy of release 0.4.0. */
@@ -307,7 +309,9 @@ export class Client {
   class(): ClientClass {
     if (this.has(clientState.master)) return 'master'
     if (this.has(clientState.replica) && !this.has(clientState.monitor)) return 'replica'
-    return this.has(clientState.subscribed) ? 'pubsub' : 'normal'
+    // Before shards, the subscription that gets its invalidations is on another connection.
+    const listens = this.link?.isBound && this.link.isRouted && !this.resp3
+    return listens || this.has(clientState.subscribed) ? 'pubsub' : 'normal'
   }
 
   subscriptions(): number {

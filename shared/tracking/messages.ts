@@ -4,8 +4,10 @@ import { latin1Bytes } from '../bytes/text.ts'
 /** Replaces the keys when databases were emptied; by the protocol of the client that caches. */
 export const NO_KEYS = { 2: latin1Bytes('$-1\r\n'), 3: latin1Bytes('_\r\n') } as const
 
+export const INVALIDATIONS = '__redis__:invalidate'
+
 const PUSH = latin1Bytes('>2\r\n$10\r\ninvalidate\r\n')
-const MESSAGE = latin1Bytes('*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n')
+const MESSAGE = latin1Bytes(`*3\r\n$7\r\nmessage\r\n$20\r\n${INVALIDATIONS}\r\n`)
 
 /** `keys` is an encoded array of keys. */
 export function invalidation(keys: Uint8Array): Uint8Array {

@@ -30,13 +30,18 @@ export function redirectionIn(args: Args): Args | null {
 export function* redirect(talk: Conversation, request: Args): Errand<boolean> {
   const { legs, output, shards } = talk
   const asked = new Map<ClusterShard, Call>()
+  // A shard looks for the receiver before it refuses this, so the error tells whether that has left.
+  const probe = Args.ofList(wordsOf(request).with(2, '?'))
   const hasTaken = (call?: Call): boolean => call?.isAnswered === true && !isErrorReply(call.reply)
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const due = shards.map.owners.filter(shard => !hasTaken(asked.get(shard)))
     if (due.length === 0) return true
     for (const shard of due) asked.set(shard, legs.send(legs.at(shard), request))
+    const taker = shards.map.owners.find(shard => hasTaken(asked.get(shard)))
+    const probed = taker && legs.send(legs.at(taker), probe)
     if (tries > 0) talk.rest(tries)
     yield
+    if (probed?.isAnswered && textOf(probed.reply) === NO_RECEIVER) break
     const calls = [...asked.values()]
     if (calls.some(hasTaken) && !request.is(2, 'ON')) return true
     if (calls.some(hasTaken) || shards.map.owners.some(shard => !asked.get(shard)?.isAnswered)) continue

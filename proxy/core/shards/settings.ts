@@ -41,7 +41,10 @@ export function* changeSetting(talk: Conversation, entry: CommandEntry, args: Ar
   const others = (isTracking ? [...legs.main.values()] : legs.all()).filter(each => each !== leg)
   const live = others.filter(({ isReady }) => isReady)
   for (const each of others) if (!live.includes(each)) each.session.adopt(setting)
-  if (yield* repeatAt(talk, live, args, setting)) output.reply(reply)
+  if (!(yield* repeatAt(talk, live, args, setting))) return
+  // No push may follow the change to RESP2.
+  if (name === 'hello' && !state.isResp3) output.release()
+  output.reply(reply)
 }
 
 /** The shards go on replying, or their sessions could not count requests. One judges the client's right. */

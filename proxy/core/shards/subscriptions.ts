@@ -8,9 +8,11 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { mayBeNotified } from '../../../shared/pubsub/notified.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import { INVALIDATIONS } from '../../../shared/tracking/messages.ts'
 import { isErrorReply, THIS_SHARD } from './call.ts'
-import { ask, type Conversation, type Errand, refuse, repeatAt, textOf, wordsOf } from './errand.ts'
+import { ask, type Conversation, type Errand, PING, refuse, repeatAt, textOf, wordsOf } from './errand.ts'
 import type { Leg } from './leg.ts'
+import { ANY_SLOT } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 
 export class Subscriptions {
@@ -60,6 +62,8 @@ export class Subscriptions {
   private *changeAtHome(name: string, args: Args): Errand {
     const { mirrors, notified, talk } = this
     const { legs, output, shards } = talk
+    // Another connection can redirect its invalidations only to one that has a main leg.
+    if (legs.main.size === 0 && wordsOf(args).includes(INVALIDATIONS)) yield* ask(talk, PING, ANY_SLOT)
     const { leg, reply } = yield* ask(talk, args, 0, () => this.home ?? legs.beside(legs.ownerOf(0)))
     if (isErrorReply(reply)) return output.reply(reply)
     const isPattern = name.startsWith('p')

@@ -43,6 +43,7 @@ export class ProxyLink implements ProxiedClient {
   readonly isMirror: boolean
   expectedSlots = ''
   isBelieved = false
+  isBound = false
   /** When the client logged in at another shard, by the word of a proxy that may log in as anybody. */
   vouchedLoginAt: number | null = null
   sentAt = 0
@@ -70,7 +71,6 @@ export class ProxyLink implements ProxiedClient {
   private redirect = ''
   /** The proxy passes its bytes on unread. */
   private isRaw = false
-  private isBound = false
 
   constructor(
     links: ProxyLinks,

@@ -1,6 +1,6 @@
 /* CLIENT TRACKING with REDIRECT, whose receiver is at another proxy. */
 import { expect, test } from 'vitest'
-import { VirtualClient } from '../world/client.ts'
+import { request, VirtualClient } from '../world/client.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { A, B, C, start, stringsOf } from './start.ts'
 
@@ -20,6 +20,11 @@ function startPair() {
     receiver,
     reader,
     id,
+    /** A primary that the receiver has not used. */
+    unknowing: () =>
+      [A, B, C]
+        .map(key => it.scene.owner(key)!)
+        .find(node => !it.scene.ask(node, 'CLIENT LIST')!.includes(`id=${id} `))!,
     track(to = id): void {
       expect(reader.ask(`CLIENT TRACKING ON REDIRECT ${to}`)).toBe('+OK')
       reader.ask(`MGET ${A} ${B} ${C}`)
@@ -59,9 +64,7 @@ test('a connection to one node cannot be the receiver', () => {
 
 test('tracking does not begin while the receiver is out of reach of a shard', () => {
   const it = startPair()
-  const unused = [A, B, C].map(key => it.scene.owner(key)!)
-  const away = unused.find(node => !it.scene.ask(node, 'CLIENT LIST')!.includes(`id=${it.id} `))!
-  it.world.network.cut(away.host, it.other.host)
+  it.world.network.cut(it.unknowing().host, it.other.host)
   expect([it.reader.ask(`CLIENT TRACKING ON REDIRECT ${it.id}`), it.reasons()]).toEqual([null, ['state']])
 })
 
@@ -96,4 +99,50 @@ test('after tracking has ended, the reader stays open when a slot moves', () => 
   expect(it.reader.ask(`CLIENT TRACKING OFF REDIRECT ${it.id}`)).toBe('+OK')
   it.move(B, it.scene.owner(C)!)
   expect(it.reader.ask(`INCR ${B}`)).toBe(':1')
+})
+
+test('a receiver that has only subscribed since RESET is found', () => {
+  const it = startPair()
+  it.receiver.ask('RESET')
+  it.receiver.ask('SUBSCRIBE __redis__:invalidate')
+  it.track()
+  expect(it.changeAll()).toEqual(ALL)
+})
+
+test('the reader does not wait for a receiver that has left meanwhile', () => {
+  const it = startPair()
+  it.world.network.cut(it.unknowing().host, it.other.host)
+  it.reader.send(`CLIENT TRACKING ON REDIRECT ${it.id}`)
+  it.world.run(200)
+  it.receiver.close()
+  it.world.run(500)
+  expect([it.reader.isClosed, it.reader.replies]).toEqual([true, []])
+})
+
+test('the limit on the output to subscribers holds for the receiver', () => {
+  const it = startPair()
+  it.receiver.ask('SUBSCRIBE __redis__:invalidate')
+  expect(it.reader.ask(`CLIENT TRACKING ON BCAST REDIRECT ${it.id}`)).toBe('+OK')
+  const node = it.scene.owner(B)!
+  const admin = new VirtualClient(it.world, node.host)
+  admin.write(request(['CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 1000 0 0']))
+  it.world.runUntil(() => admin.replies.length > 0)
+  admin.ask(`SET {${B}}${'x'.repeat(2000)} 1`)
+  it.world.run(500)
+  expect(it.receiver.isClosed).toBe(true)
+})
+
+test('no push follows the reply to HELLO 2', () => {
+  const { connect, proxy, scene, world } = start()
+  const [client, writer] = [connect(), connect(`GET ${B}`)]
+  client.keepsBytes = true
+  client.sendAtOnce(['HELLO 3', 'CLIENT TRACKING ON BCAST', `GET ${A}`, 'PING'])
+  world.runUntil(() => client.received.endsWith('+PONG\r\n'))
+  client.received = ''
+  world.network.cut(scene.owner(A)!.host, proxy.host)
+  client.sendAtOnce(['HELLO 2'])
+  writer.ask(`SET ${B} 1`)
+  world.network.heal()
+  world.run(500)
+  expect(client.received.match(/invalidate|proto/g)).toEqual(['invalidate', 'proto'])
 })
