@@ -28,7 +28,7 @@ export const LISTED: Partial<Record<Suite, readonly string[]>> = {
   ],
   long: [
     // These need openssl, Redis or Prometheus.
-    'unit/{cli/init,grafana/rules,health/renewal,io/handshake-pace,log/log}',
+    'unit/{cli/init,grafana/rules,health/renewal,io/handshake-pace,io/handshake-refusal,log/log}',
     // These take about four seconds of CPU time or more, or gigabytes.
     'property/{keyspace/database,memory/compaction,scripting/suspension,search/model}',
     'property/values/{array-data,json,sketches-data,stream,time-series,time-series-data,vector-set-data}',
