@@ -10,13 +10,14 @@
 import { type Header, HoldfastFlag, MessageFlag } from '../bus/packet.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { isOutsideSyncSet } from './election.ts'
+import { close } from './links.ts'
 import { bumpEpoch } from './ownership/epochs.ts'
 import { replacePrimary } from './ownership/leaders.ts'
 import { header, sendHeartbeat } from './packets.ts'
 import { send } from './saving.ts'
 import { type ClusterState, type Member, NEVER } from './state.ts'
 
-/** The pause outlasts the replica's attempt, whose win may still be on its way. */
+/** After this, the replica's attempt has ended too. */
 const PAUSE_MARGIN_MS = 1000
 const TELL_EVERY_MS = 100
 
@@ -83,6 +84,7 @@ export function advanceManualFailover(state: ClusterState): void {
   const { manual, facts, now } = state
   if (manual === null) return
   if (now > manual.endsAt) {
+    if (manual.replica !== null && awaitsOutcome(state, manual.replica, manual.endsAt)) return
     state.log.warning('Manual failover timed out.')
     state.manual = null
     state.election = null
@@ -99,6 +101,17 @@ export function advanceManualFailover(state: ClusterState): void {
     manual.mayStart = true
     state.log.notice('All master replication stream processed, manual failover can start.')
   }
+}
+
+/**
+ * The replica may have won without our knowledge, and would lack what we wrote from now on. Only its answer
+ * on a new link is sure to be later than its attempt. A sync set loses no committed write in any case.
+ */
+function awaitsOutcome(state: ClusterState, replica: Member, endedAt: number): boolean {
+  const isLost = replica.isFailing || replica.isGone || state.now > endedAt + state.options.nodeTimeout
+  if (isLost || state.facts.syncSet.governs) return false
+  if (replica.outbound !== null && replica.outbound.createdAt <= endedAt) close(state, replica.outbound)
+  return !replica.outbound?.isAnswered
 }
 
 /** The replicas that would take over if we asked them, the best first. */

@@ -148,7 +148,9 @@ test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgr
 async function upgradeCluster(released: string): Promise<void> {
   const store = `cluster-${basename(released)}`
   onTestFinished(stopAll)
-  const options = { program: programOf(released, 'server'), config: directives(store).join('\n') }
+  // The step for overloaded hosts.
+  const config = [...directives(store), 'cluster-manual-failover-timeout 60000'].join('\n')
+  const options = { program: programOf(released, 'server'), config }
   const three = () => Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast', [], options)))
   const [primaries, replicas] = [await three(), await three()]
   const nodes = [...primaries, ...replicas]

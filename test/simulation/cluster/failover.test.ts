@@ -203,6 +203,28 @@ test('a manual failover without votes ends, and the primary goes on', () => {
   expect(logOf(ofA)).toContain('Manual failover timed out.')
 })
 
+test('a manual failover loses no write if the replica saves its win after the timeout', () => {
+  const { shards, world, key, ofA } = formed()
+  const writer = new Writer(shards, key, 2)
+  shards.command([ofA, 'CLUSTER FAILOVER'])
+  world.runUntil(() => clusterOf(ofA).state.manual?.mayStart)
+  ofA.disk.hangs = 'yes'
+  world.run(8000)
+  expect(clusterOf(ofA).topology.myself.isPrimary).toBe(true)
+  ofA.disk.repair()
+  world.run(1000)
+  expectWhole(shards, writer)
+})
+
+test('a primary whose replica falls silent in a manual failover goes on after the node timeout', () => {
+  const { shards, world, key, a, ofA } = formed()
+  shards.command([ofA, 'CLUSTER FAILOVER'])
+  world.runUntil(() => clusterOf(a).state.manual !== null)
+  ofA.losePower()
+  const ms = timeUntilServed(shards, a, key)
+  expect([ms > 14_000, ms < 16_500]).toEqual([true, true])
+})
+
 test('FORCE needs no primary, and TAKEOVER no majority', () => {
   const { shards, world, key, a, b, c, ofA, ofB } = formed()
   a.losePower()
