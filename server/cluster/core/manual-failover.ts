@@ -108,7 +108,9 @@ export function advanceManualFailover(state: ClusterState): void {
  * on a new link is sure to be later than its attempt. A sync set loses no committed write in any case.
  */
 function awaitsOutcome(state: ClusterState, replica: Member, endedAt: number): boolean {
-  const isLost = replica.isFailing || replica.isGone || state.now > endedAt + state.options.nodeTimeout
+  // Its own packets keep a replica from failing, even if ours do not reach it.
+  const isDeaf = state.now - (replica.pingSent ?? state.now) > state.options.nodeTimeout
+  const isLost = isDeaf || replica.isFailing || replica.isGone || !state.members.has(replica.id)
   if (isLost || state.facts.syncSet.governs) return false
   if (replica.outbound !== null && replica.outbound.createdAt <= endedAt) close(state, replica.outbound)
   return !replica.outbound?.isAnswered

@@ -225,6 +225,27 @@ test('a primary whose replica falls silent in a manual failover goes on after th
   expect([ms > 14_000, ms < 16_500]).toEqual([true, true])
 })
 
+test('a primary that has stalled through a manual failover does not count that as silence', () => {
+  const { world, shards, a, ofA } = formed()
+  shards.command([ofA, 'CLUSTER FAILOVER'])
+  world.runUntil(() => clusterOf(a).state.manual !== null)
+  for (const server of shards.servers) server.pause(server === a ? 25_000 : 27_000)
+  world.run(26_000)
+  expect(clusterOf(a).state.manual).not.toBeNull()
+  world.run(2000)
+  expect(clusterOf(a).state.manual).toBeNull()
+})
+
+test('a primary that forgets its silent replica ends its pause at the timeout', () => {
+  const { shards, world, key, a, ofA } = formed()
+  const id = idOf(ofA)
+  shards.command([ofA, 'CLUSTER FAILOVER'])
+  world.runUntil(() => clusterOf(a).state.manual !== null)
+  ofA.losePower()
+  shards.demand(a, `CLUSTER FORGET ${id}`)
+  expect(timeUntilServed(shards, a, key)).toBeLessThan(6500)
+})
+
 test('FORCE needs no primary, and TAKEOVER no majority', () => {
   const { shards, world, key, a, b, c, ofA, ofB } = formed()
   a.losePower()
