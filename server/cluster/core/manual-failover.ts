@@ -109,8 +109,8 @@ export function advanceManualFailover(state: ClusterState): void {
  */
 function awaitsOutcome(state: ClusterState, replica: Member, endedAt: number): boolean {
   // Its own packets keep a replica from failing, even if ours do not reach it.
-  const isDeaf = state.now - (replica.pingSent ?? state.now) > state.options.nodeTimeout
-  const isLost = isDeaf || replica.isFailing || replica.isGone || !state.members.has(replica.id)
+  const isDeaf = state.now - Math.max(replica.pingSent ?? state.now, endedAt) > state.options.nodeTimeout
+  const isLost = isDeaf || replica.isFailing || replica.isGone || state.members.get(replica.id) !== replica
   if (isLost || state.facts.syncSet.governs) return false
   if (replica.outbound !== null && replica.outbound.createdAt <= endedAt) close(state, replica.outbound)
   return !replica.outbound?.isAnswered

@@ -236,14 +236,30 @@ test('a primary that has stalled through a manual failover does not count that a
   expect(clusterOf(a).state.manual).toBeNull()
 })
 
-test('a primary that forgets its silent replica ends its pause at the timeout', () => {
-  const { shards, world, key, a, ofA } = formed()
-  const id = idOf(ofA)
-  shards.command([ofA, 'CLUSTER FAILOVER'])
-  world.runUntil(() => clusterOf(a).state.manual !== null)
-  ofA.losePower()
-  shards.demand(a, `CLUSTER FORGET ${id}`)
+test.each([false, true])('a primary that forgets its replica ends its pause; meets it again: %s', meets => {
+  const { shards, world, key, a, b, c, ofA } = formed()
+  for (const voter of [b, c]) world.network.cut(ofA.host, voter.host)
+  shards.demand(ofA, 'CLUSTER FAILOVER')
+  world.run(50)
+  world.runUntil(() => clusterOf(a).state.manual?.replica?.pingSent === null)
+  shards.demand(a, `CLUSTER FORGET ${idOf(ofA)}`)
+  if (meets) shards.demand(a, `CLUSTER MEET ${ofA.host} ${PORT}`)
   expect(timeUntilServed(shards, a, key)).toBeLessThan(6500)
+})
+
+test('a ping that was late before a manual failover does not shorten the pause', () => {
+  const { shards, world, key, a, ofA } = formed()
+  const { state } = clusterOf(a)
+  const writer = new Writer(shards, key, 2)
+  shards.command([ofA, 'CLUSTER FAILOVER'])
+  world.runUntil(() => clusterOf(ofA).state.manual?.mayStart)
+  ofA.disk.hangs = 'yes'
+  world.run(1000)
+  state.manual!.replica!.pingSent = state.now - 20_000
+  world.run(7000)
+  ofA.disk.repair()
+  world.run(1000)
+  expectWhole(shards, writer)
 })
 
 test('FORCE needs no primary, and TAKEOVER no majority', () => {
