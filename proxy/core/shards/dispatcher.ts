@@ -16,14 +16,13 @@ import type { Conversation } from './errand.ts'
 import { Input } from './input.ts'
 import type { Leg, LegEvents } from './leg.ts'
 import { Legs, type Shards } from './legs.ts'
-import { Output } from './output.ts'
+import { Output, PUSH } from './output.ts'
 import { Traffic } from './traffic.ts'
 import { Valve } from './valve.ts'
 
 /** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
 const HELD_MAX = 4 * WINDOW
 const HOARDS = 'replies wait behind a redirected request, and client-buffer-budget is used up'
-const [PUSH] = Buffer.from('>')
 const STRANGER_BYTES_MAX = 1 << 20
 /** The longest pause between tries. */
 const REST_MAX_MS = 64

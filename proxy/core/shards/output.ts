@@ -7,6 +7,8 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
 import { Call } from './call.ts'
 
+export const PUSH: number = '>'.charCodeAt(0)
+
 export class Output {
   readonly bytes: ByteQueue = new ByteQueue(true)
   /** The calls whose replies have not left yet, and pushes that wait among them. */
@@ -79,14 +81,26 @@ export class Output {
     this.advance()
   }
 
+  /** Before the reply that changes to RESP2, which no push may follow and no message of RESP2 may precede. */
+  releasePushes(): void {
+    for (const call of this.queue.splice(0)) {
+      if (call.pieces![0]![0] === PUSH) this.pass(call)
+      else this.queue.push(call)
+    }
+  }
+
+  private pass(call: Call): void {
+    for (const piece of call.pieces!) {
+      this.bytes.append(piece, 0, piece.length)
+      this.heldBytes -= piece.length
+    }
+    call.pieces = null
+  }
+
   private advance(): void {
     const { queue } = this
     for (let call = queue[0]; call?.pieces; call = queue[0]) {
-      for (const piece of call.pieces) {
-        this.bytes.append(piece, 0, piece.length)
-        this.heldBytes -= piece.length
-      }
-      call.pieces = null
+      this.pass(call)
       this.isTorn = !call.isAnswered
       if (call.isAnswered) queue.shift()
     }

@@ -42,8 +42,7 @@ export function* changeSetting(talk: Conversation, entry: CommandEntry, args: Ar
   const live = others.filter(({ isReady }) => isReady)
   for (const each of others) if (!live.includes(each)) each.session.adopt(setting)
   if (!(yield* repeatAt(talk, live, args, setting))) return
-  // No push may follow the change to RESP2.
-  if (name === 'hello' && !state.isResp3) output.release()
+  if (name === 'hello' && !state.isResp3) output.releasePushes()
   output.reply(reply)
 }
 

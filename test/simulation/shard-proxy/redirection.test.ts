@@ -146,3 +146,20 @@ test('no push follows the reply to HELLO 2', () => {
   world.run(500)
   expect(client.received.match(/invalidate|proto/g)).toEqual(['invalidate', 'proto'])
 })
+
+test('no message of RESP2 precedes the reply to HELLO 2', () => {
+  const { connect, proxy, scene, world } = start()
+  const [client, writer] = [connect(), connect('PUBLISH news first')]
+  const slow = [A, B, C].find(key => scene.owner(key) !== scene.owner('{06S}'))!
+  client.keepsBytes = true
+  client.sendAtOnce(['HELLO 3', `GET ${slow}`, 'SUBSCRIBE news', 'GET {06S}', 'PING'])
+  world.runUntil(() => client.received.endsWith('+PONG\r\n'))
+  client.received = ''
+  world.network.cut(scene.owner(slow)!.host, proxy.host)
+  client.sendAtOnce(['HELLO 2'])
+  world.run(50)
+  writer.ask('PUBLISH news second')
+  world.network.heal()
+  world.run(500)
+  expect(client.received.match(/.3\r\n\$7\r\nmessage|proto/g)).toEqual(['proto', '*3\r\n$7\r\nmessage'])
+})
