@@ -123,17 +123,17 @@ export class Applications {
     const lost = await this.lostIn(release)
     const pods = await release.pods()
     const started = pods.filter(({ containerId }) => !before.has(containerId))
-    const refused = met.reduce((sum, each) => sum + each.refused, 0)
+    const refused = met.flatMap(each => each.refused)
     this.rows[what] = {
       ...Object.fromEntries(journals.map(({ name }, at) => [name, seconds(met[at]!.outageMs)])),
       lost: lost.length,
-      refused,
+      refused: refused.length,
       ...(started.length > 0 && { 'ready after start': readyAfterStart(started) }),
       ...(started.length === pods.length && expectation !== 'planned' && writesAfterStart(met, started)),
     }
     console.log(what, JSON.stringify(this.rows[what]))
     if (expectation !== 'may lose') expect(lost).toEqual([])
-    if (expectation === 'planned') expect([refused, met.flatMap(({ errors }) => errors)]).toEqual([0, []])
+    if (expectation === 'planned') expect([...refused, ...met.flatMap(({ errors }) => errors)]).toEqual([])
     return lost
   }
 

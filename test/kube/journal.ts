@@ -19,8 +19,8 @@ export interface Experience {
   /** The longest time between two acknowledgements, and when that ended (wall-clock ms). */
   outageMs: number
   resumedAt: number
-  /** Connections that nobody took. */
-  refused: number
+  /** Connections that nobody took, each with its time and the system's reason, to be found in the logs. */
+  refused: string[]
   /** Error replies, by their first word. */
   errors: string[]
 }
@@ -33,7 +33,7 @@ export class Journal {
   private readonly missed = new Set<number>()
   private isRunning = true
   private lastAt = Date.now()
-  private experience: Experience = { outageMs: 0, resumedAt: 0, refused: 0, errors: [] }
+  private experience: Experience = { outageMs: 0, resumedAt: 0, refused: [], errors: [] }
 
   /** @param keepsConnection otherwise it connects for each write */
   constructor(name: string, connect: () => Promise<Connection>, keepsConnection = true) {
@@ -43,7 +43,7 @@ export class Journal {
 
   take(): Experience {
     const { experience } = this
-    this.experience = { outageMs: 0, resumedAt: 0, refused: 0, errors: [] }
+    this.experience = { outageMs: 0, resumedAt: 0, refused: [], errors: [] }
     return experience
   }
 
@@ -96,7 +96,7 @@ export class Journal {
 
   private noteFailure({ syscall, message }: NodeJS.ErrnoException): void {
     const [word] = /^[A-Z]{3,}(?= )/.exec(message) ?? []
-    if (syscall === 'connect') this.experience.refused++
+    if (syscall === 'connect') this.experience.refused.push(`${new Date().toISOString()} ${message}`)
     else if (word !== undefined) this.experience.errors.push(word)
   }
 }
