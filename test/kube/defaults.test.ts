@@ -1,7 +1,7 @@
 /* `helm install` with no value but the image's tag, and an application that has only its URL. */
 import { expect, test } from 'vitest'
 import { countDuring, replaceProxies } from './counter.ts'
-import { kill } from './kubernetes.ts'
+import { kill, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 const release = useRelease('defaults', {})
@@ -47,7 +47,9 @@ test('a new installation over the volumes has the data and both modes', async ()
 
 test('status knows that all pods of that installation are on one node', async () => {
   const status = 'HOLDFAST_PASSWORD=$(cat "$HOLDFAST_PASSWORD_FILE") holdfast status 26379'
-  await expect(release.kubectl(['exec', 'holdfast-sentinel-0', '--', 'sh', '-c', status])).rejects.toThrow(
-    /what can fail now: no host.*warning: All servers run on one host, node-1/s,
-  )
+  const failure = () =>
+    release.kubectl(['exec', 'holdfast-sentinel-0', '--', 'sh', '-c', status]).then(() => '', String)
+  // DNS may still remember that a pod had no address between the installations.
+  const report = await until('DNS knows all pods', failure, text => !text.includes('cannot be resolved'))
+  expect(report).toMatch(/what can fail now: no host.*warning: All servers run on one host, node-1/s)
 })
