@@ -89,6 +89,9 @@ up() {
   load_image localhost/pause:1 '{"User": "65535:65535", "Entrypoint": ["/usr/bin/sleep", "infinity"]}' base.tar
   for n in $(seq "$nodes"); do within 180 run kubectl wait --for=condition=Ready "node/node-$n"; done
   within 60 run kubectl get serviceaccount default
+  # For 120 s by default, a source port whose SYN went unanswered leads to the same pod again. One scenario's fault
+  # would then refuse connections in later ones. No client of the tests waits longer than 10 s for a connection.
+  within 60 run sysctl net.netfilter.nf_conntrack_tcp_timeout_syn_sent=10
 }
 
 down() {
