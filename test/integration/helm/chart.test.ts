@@ -374,7 +374,7 @@ test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () =
 test('the chart can be a part of another, on a condition', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
   const about = { apiVersion: 'v2', name: 'shop', version: '1.0.0' }
-  const dependencies = [{ name: 'holdfast', version: '0.5.0', condition: 'holdfast.enabled' }]
+  const dependencies = [{ name: 'holdfast', version: '*', condition: 'holdfast.enabled' }]
   writeFileSync(join(directory, 'Chart.yaml'), stringify({ ...about, dependencies }))
   const values = { global: { region: 'north' }, holdfast: { enabled: true, server: { replicas: 2 } } }
   writeFileSync(join(directory, 'values.yaml'), stringify(values))

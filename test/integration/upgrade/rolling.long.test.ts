@@ -27,6 +27,7 @@ import { expectMoment, type Moment, Writer } from './writer.ts'
 const built = (...commit: string[]) =>
   execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
 const V0_4 = built('44e9611d')
+const V0_6 = '6d9b1604'
 const V0_5 = '15a5c640'
 const V0_3 = '039cc481'
 const LOGIN = { username: 'app', password: 'pw' }
@@ -141,7 +142,8 @@ async function upgradeAppliance(released: string): Promise<void> {
   await restoreAll(store, sentinels[0], client, moments)
 }
 
-test('sentinels with quorum writes, from 0.5.0', () => upgradeAppliance(built(V0_5)))
+test('sentinels with quorum writes, from 0.6.0', () => upgradeAppliance(built(V0_6)))
+test('sentinels with quorum writes, from 0.5.0', { tags: 'release' }, () => upgradeAppliance(built(V0_5)))
 test('sentinels with quorum writes, from 0.4.0', { tags: 'release' }, () => upgradeAppliance(V0_4))
 test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(V0_3)))
 
@@ -193,6 +195,7 @@ async function upgradeCluster(released: string): Promise<void> {
   await restoreAll(store, processes[3], client, moments)
 }
 
+test('a cluster, from 0.6.0', { tags: 'release' }, () => upgradeCluster(built(V0_6)))
 test('a cluster, from 0.5.0', { tags: 'release' }, () => upgradeCluster(built(V0_5)))
 test('a cluster, from 0.4.0', { tags: 'release' }, () => upgradeCluster(V0_4))
 test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(V0_3)))

@@ -6,9 +6,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   spec:
     podSelector:
@@ -79,9 +79,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
   spec:
     podSelector:
@@ -148,9 +148,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   spec:
     maxUnavailable: 1
@@ -168,9 +168,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
   spec:
     maxUnavailable: 1
@@ -188,9 +188,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -200,9 +200,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: Secret
@@ -212,9 +212,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
     annotations:
       argocd.argoproj.io/compare-options: IgnoreExtraneous
       argocd.argoproj.io/sync-options: Prune=false,Delete=false
@@ -231,9 +231,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   type: servicebinding.io/redis
   data:
     host: aG9sZGZhc3QtcHJpbWFyeS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
@@ -257,9 +257,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   data:
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
@@ -277,9 +277,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: primary-last
   data:
     servers: eecfe4e8658e71acbfce98ad5bdebc4e771c940911fa8d82d14665972ca18ed6
@@ -291,9 +291,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
   data:
     servers: |
@@ -329,9 +329,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   data:
     server.conf: |
@@ -358,9 +358,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   rules:
     - apiGroups:
         - ""
@@ -417,9 +417,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   rules:
     - apiGroups:
         - discovery.k8s.io
@@ -436,9 +436,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -455,9 +455,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -477,9 +477,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
       holdfast.io/metrics: yes
   spec:
@@ -504,9 +504,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
       holdfast.io/metrics: yes
   spec:
@@ -531,9 +531,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -554,9 +554,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -577,9 +577,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
   spec:
     type: ClusterIP
@@ -599,9 +599,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: sentinel
   spec:
     serviceName: holdfast-sentinels
@@ -623,7 +623,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.5.0
+          app.kubernetes.io/version: 0.7.0
           app.kubernetes.io/component: sentinel
         annotations:
           checksum/config: 2bc35cff9ff6da2f133accb400b44235bbb3d70cfc6249b780b3b5d4477db830
@@ -662,7 +662,7 @@
                 app.kubernetes.io/component: sentinel
         containers:
           - name: sentinel
-            image: holdfast:0.5.0
+            image: holdfast:0.7.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -815,9 +815,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: server
   spec:
     serviceName: holdfast-data
@@ -839,7 +839,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.5.0
+          app.kubernetes.io/version: 0.7.0
           app.kubernetes.io/component: server
         annotations:
           checksum/config: a310c27dd1fb7c22df3b76047275ee0c36cd6644e768b7b87a400ee7d5adc4e1
@@ -878,7 +878,7 @@
                 app.kubernetes.io/component: server
         containers:
           - name: server
-            image: holdfast:0.5.0
+            image: holdfast:0.7.0
             imagePullPolicy: IfNotPresent
             command:
               - node
@@ -1049,9 +1049,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: primary-last
       sidecar.istio.io/inject: "false"
     annotations:
@@ -1076,7 +1076,7 @@
           - node
           - /app/kubernetes/main.js
           - primary-last
-        image: holdfast:0.5.0
+        image: holdfast:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
@@ -1134,9 +1134,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.5.0
+      app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.5.0
+      helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: check
     annotations:
       helm.sh/hook: test
@@ -1160,7 +1160,7 @@
           - node
           - /app/kubernetes/main.js
           - check
-        image: holdfast:0.5.0
+        image: holdfast:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
