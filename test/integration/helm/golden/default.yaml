@@ -282,7 +282,7 @@
       helm.sh/chart: holdfast-0.7.0
       app.kubernetes.io/component: primary-last
   data:
-    servers: eecfe4e8658e71acbfce98ad5bdebc4e771c940911fa8d82d14665972ca18ed6
+    servers: 0cc5058746b17ea8cd538ee262f356e2b7e561c278f8641fa99a1e5d002f414b
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -1101,7 +1101,7 @@
           - name: HOLDFAST_LAST_SERVER
             value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
           - name: HOLDFAST_REVISION
-            value: eecfe4e8658e71acbfce98ad5bdebc4e771c940911fa8d82d14665972ca18ed6
+            value: 0cc5058746b17ea8cd538ee262f356e2b7e561c278f8641fa99a1e5d002f414b
           - name: HOLDFAST_REVISION_FILE
             value: /etc/holdfast/revision/servers
         volumeMounts:
