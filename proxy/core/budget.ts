@@ -21,7 +21,7 @@ export class Budget {
     isDelayed: holder => holder.isDelayed,
     isBehind: () => this.bytes > this.most,
   })
-  private readonly most: number
+  readonly most: number
 
   constructor(most: number) {
     this.most = most

@@ -79,7 +79,8 @@ function choicesOf(part: Options['part'], isCluster: boolean) {
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part === 'buffers') {
     // A cluster's URL refuses MONITOR.
-    const usualKinds = shapeNames.filter(name => name !== (isCluster ? 'unread-monitor' : 'many-values'))
+    const leftOut = isCluster ? ['unread-monitor'] : ['many-values', 'spanning-reply']
+    const usualKinds = shapeNames.filter(name => !leftOut.includes(name))
     const compared: readonly SystemName[] = isCluster ? ['quorum'] : systemNames
     return { systems: compared, deployments, kinds: [], usualKinds } as const
   }

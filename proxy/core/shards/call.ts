@@ -34,6 +34,11 @@ export class Call {
     this.slot = slot
   }
 
+  /** Only until a part of its reply has been passed on. */
+  get hasFailed(): boolean {
+    return this.pieces?.[0]?.[0] === ERROR
+  }
+
   get reply(): Uint8Array {
     const pieces = this.pieces!
     return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)

@@ -7,22 +7,22 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
-import { WINDOW } from '../flow.ts'
 import { type Ending, endClient, type Identity } from '../hub.ts'
 import { INVALIDATE_ALL } from '../session.ts'
 import type { CloseReason } from '../stats.ts'
 import { type Call, THIS_SHARD } from './call.ts'
 import type { Conversation } from './errand.ts'
+import { HELD_MAX } from './gathered.ts'
 import { Input } from './input.ts'
 import type { Leg, LegEvents } from './leg.ts'
 import { Legs, type Shards } from './legs.ts'
 import { Output, PUSH } from './output.ts'
+import { requestMax, tooLarge } from './sizes.ts'
 import { Traffic } from './traffic.ts'
 import { Valve } from './valve.ts'
 
-/** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
-const HELD_MAX = 4 * WINDOW
-const HOARDS = 'replies wait behind a redirected request, and client-buffer-budget is used up'
+const HOARDS = 'its replies cannot be passed on as they arrive, and do not fit into client-buffer-budget'
+const BROKEN = 'a shard has refused its part of a large reply that had already begun'
 const STRANGER_BYTES_MAX = 1 << 20
 /** The longest pause between tries. */
 const REST_MAX_MS = 64
@@ -32,7 +32,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   readonly state: ClientState
   readonly legs: Legs
   readonly input: Input = new Input()
-  readonly output: Output = new Output()
+  readonly output: Output
   readonly flow: Valve
   caching: Args | null = null
   private readonly traffic: Traffic
@@ -56,6 +56,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.client = client
     this.identity = identity
     this.onClose = onClose
+    this.output = new Output(shards.host.budget)
     this.state = new ClientState(() => shards.host.now())
     this.legs = new Legs(shards, identity, clientId, this.state, this)
     this.traffic = new Traffic(this)
@@ -128,15 +129,18 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   flush(): void {
     const { flow, input, output } = this
     this.isFlushDue = false
+    if (!this.isClosed && !flow.isClosed) output.gathered.passOn()
     if (!this.isClosed) this.pump()
     if (this.isClosed) return
     const wasClosed = flow.isClosed
     output.sendTo(this.client)
     flow.adjust()
-    if (wasClosed && !flow.isClosed) this.flushSoon()
+    if ((wasClosed || output.gathered.isReady) && !flow.isClosed) this.flushSoon()
     this.legs.review()
     if (this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
+    else if (input.arrivingBytes > requestMax(this.shards.host.budget)) this.refused(tooLarge('request'))
     else if (this.hoards) this.close({ reason: 'slow-client', trouble: HOARDS })
+    else if (output.gathered.isBroken) this.close({ reason: 'state', trouble: BROKEN })
     else if (input.isBad && !this.isBusy)
       this.close({ reason: 'server', trouble: '', error: `ERR ${input.parser.error}` })
     else if (this.ending !== null) this.finish()
@@ -144,7 +148,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
 
   /** Before a redirected request goes on, the replies to all later ones have to be read. */
   private get hoards(): boolean {
-    const { heldBytes, queue } = this.output
+    const { gathered, heldBytes, queue } = this.output
+    if (gathered.exceedsBudget(this.legs)) return true
     return heldBytes > HELD_MAX && queue[0]!.withdrawn !== null && this.shards.host.budget.isUsedUp
   }
 
@@ -241,8 +246,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   isFull(leg: Leg): boolean {
-    const { heldBytes, queue } = this.output
-    if (this.flow.isClosed) return true
+    const { gathered, heldBytes, queue } = this.output
+    if (this.flow.isClosed || gathered.holdsBack(leg)) return true
     if (heldBytes <= HELD_MAX) return false
     const head = queue[0]!
     return leg.calls.length === 0 || (head.isShown && head.withdrawn === null && !leg.calls.includes(head))

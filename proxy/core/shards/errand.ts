@@ -67,12 +67,12 @@ export function* ask(
   }
 }
 
-/** Sends each request to the shard of its slot, all at once, and returns their replies. */
+/** Sends each request to the shard of its call's slot, all at once, until all are answered. */
 export function* askAll(
   { caching, legs }: Conversation,
-  parts: readonly { readonly slot: number; readonly request: Args }[],
-): Errand<Uint8Array[]> {
-  const calls = parts.map(({ slot }) => new Call(slot))
+  parts: readonly { readonly request: Args }[],
+  calls: readonly Call[],
+): Errand {
   while (calls.some(({ isAnswered }) => !isAnswered)) {
     for (const [i, call] of calls.entries()) {
       if (call.isAnswered) continue
@@ -82,7 +82,6 @@ export function* askAll(
     }
     yield
   }
-  return calls.map(({ reply }) => reply)
 }
 
 /**

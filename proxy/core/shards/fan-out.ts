@@ -3,11 +3,12 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Merge } from '../../../shared/command/route.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
-import { type Call, isErrorReply } from './call.ts'
+import type { Stretch } from './assembly.ts'
+import { Call, isErrorReply } from './call.ts'
 import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
 import { mergeInfo } from './info.ts'
 import type { Leg } from './leg.ts'
-import { failureOf, merged, mergeTexts } from './merge.ts'
+import { failureOf, lengthOf, merged, mergeTexts } from './merge.ts'
 import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 
@@ -24,7 +25,29 @@ export function* split(talk: Conversation, entry: CommandEntry, args: Args): Err
     const nameOf = ({ places }: Part): string => args.text(keys[places[0]!]!)
     return yield* refuse(talk, crossSlotError([nameOf(parts[0]!), nameOf(parts[1]!)]) + SPAN_REMEDY)
   }
-  talk.output.reply(merged(mergeOf(entry), yield* askAll(talk, parts), parts))
+  const { gathered } = talk.output
+  const merge = mergeOf(entry)
+  const calls = parts.map(({ slot }) => new Call(slot))
+  if (merge === 'order') gathered.offer({ calls, elements: () => inOrderOfKeys(parts, calls) })
+  yield* askAll(talk, parts, calls)
+  if (gathered.hasBegun) return
+  const replies = calls.map(({ reply }) => reply)
+  talk.output.reply(merged(merge, replies, parts))
+}
+
+function inOrderOfKeys(parts: readonly Part[], calls: readonly Call[]): Stretch[] {
+  const elements: Stretch[] = new Array(parts.reduce((sum, { places }) => sum + places.length, 0))
+  for (const [i, { places }] of parts.entries()) {
+    const stretch = { call: calls[i]!, values: 1 }
+    for (const place of places) elements[place] = stretch
+  }
+  return elements
+}
+
+/** The length of the whole is known when each of the lists has begun. */
+function oneAfterAnother(calls: readonly Call[]): Stretch[] | null {
+  if (calls.some(({ pieces }) => pieces === null)) return null
+  return calls.map(call => ({ call, values: lengthOf(call.pieces![0]!) }))
 }
 
 /**
@@ -33,6 +56,7 @@ export function* split(talk: Conversation, entry: CommandEntry, args: Args): Err
  */
 export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args): Errand {
   const { legs, output, shards } = talk
+  const merge = mergeOf(entry)
   const isAboutKeys = entry.route!.startsWith('slots')
   const asked = new Map<ClusterShard, { readonly slots: string; readonly call: Call }>()
   const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
@@ -46,12 +70,14 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
       if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.supply(leg, args, i)
       asked.set(shard, { slots: slotsOf(shard), call: legs.send(leg, args) })
     }
+    const calls = shards.map.owners.map(shard => asked.get(shard)!.call)
+    if (merge === 'concat') output.gathered.offer({ calls, elements: () => oneAfterAnother(calls) })
     yield
+    if (output.gathered.hasBegun) return
   }
   const { owners } = shards.map
   const replies = owners.map(shard => asked.get(shard)!.call.reply)
   if (entry.name === 'script|flush' && !replies.every(isErrorReply)) shards.scripts.clear()
-  const merge = mergeOf(entry)
   if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
   if (merge !== 'info') output.reply(merged(merge, replies))
   else replyWithInfo(talk, replies)

@@ -24,6 +24,11 @@ export class Input {
     return this.parser.heldBytes() + this.backlog.length + (this.first?.extent() ?? 0)
   }
 
+  /** Those of the request that is not complete, with the rest of its current argument. */
+  get arrivingBytes(): number {
+    return this.isHungry ? this.parser.heldBytes() + this.parser.missingBytes() : 0
+  }
+
   /** Whether a request may be complete. */
   get hasMore(): boolean {
     return !this.isHungry || this.backlog.length > 0

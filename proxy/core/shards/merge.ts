@@ -78,12 +78,15 @@ function combined(replies: readonly Uint8Array[], combine: (a: number, b: number
   return listOf(lists[0]!.map((_, i) => combined(column(i), combine)))
 }
 
+/** The number of elements that the first line of a list states. */
+export function lengthOf(list: Uint8Array): number {
+  return Number(textOf(list.subarray(1, list.indexOf(NEWLINE!))))
+}
+
 function concatenated(replies: readonly Uint8Array[]): Uint8Array {
-  const starts = replies.map(reply => reply.indexOf(NEWLINE!) + 1)
-  const count = replies.reduce((sum, reply, i) => sum + Number(textOf(reply.subarray(1, starts[i]))), 0)
   return Buffer.concat([
-    latin1Bytes(`*${count}\r\n`),
-    ...replies.map((reply, i) => reply.subarray(starts[i])),
+    latin1Bytes(`*${replies.reduce((sum, reply) => sum + lengthOf(reply), 0)}\r\n`),
+    ...replies.map(reply => reply.subarray(reply.indexOf(NEWLINE!) + 1)),
   ])
 }
 

@@ -5,7 +5,9 @@
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
+import type { Budget } from '../budget.ts'
 import { Call } from './call.ts'
+import { Gathered } from './gathered.ts'
 
 export const PUSH: number = '>'.charCodeAt(0)
 
@@ -15,14 +17,17 @@ export class Output {
   readonly queue: Call[] = []
   /** The bytes that these have. */
   heldBytes = 0
-  /** Those of the replies that the running errand has got. */
-  gatheredBytes = 0
+  readonly gathered: Gathered
   /** The client has a part of a reply. */
   isTorn = false
   /** How many replies CLIENT REPLY still switches off. Only errands heed that. */
   muted = 0
   /** An errand will add its reply before the pushes that arrive meanwhile. */
   private isHolding = false
+
+  constructor(budget: Budget) {
+    this.gathered = new Gathered(this, budget)
+  }
 
   /** A piece of the reply to a call in the queue. */
   add(call: Call, buf: Uint8Array, from: number, to: number): void {
@@ -39,8 +44,8 @@ export class Output {
 
   /** A piece of the reply to any other call. */
   gather(call: Call, buf: Uint8Array, from: number, to: number): void {
-    if (this.isHolding) this.gatheredBytes += to - from
     call.keep(buf, from, to)
+    if (this.isHolding) this.gathered.add(to - from)
   }
 
   push(buf: Uint8Array, from: number, to: number): void {
@@ -77,7 +82,7 @@ export class Output {
 
   release(): void {
     this.isHolding = false
-    this.gatheredBytes = 0
+    this.gathered.clear()
     this.advance()
   }
 

@@ -15,6 +15,7 @@ import { needsOnlyOneShard } from './info.ts'
 import type { Leg } from './leg.ts'
 import { ANY_SLOT, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
+import { errandMax, tooLarge, weightOf } from './sizes.ts'
 import type { SlotMap } from './slot-map.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { Transaction } from './transaction.ts'
@@ -48,7 +49,7 @@ export class Traffic {
   resume(): boolean {
     const { legs, output, shards } = this.talk
     if (this.errand !== null) {
-      if (legs.inFlight > 0 || shards.gatherings.holdsBack(this.talk)) return false
+      if (legs.inFlight > 0 || output.gathered.isReady || shards.gatherings.holdsBack(this.talk)) return false
       if (!this.errand.next().done) return this.resume()
       this.errand = null
       output.release()
@@ -144,17 +145,23 @@ export class Traffic {
   /** A request for one shard that follows CLIENT CACHING, or whose reply is switched off. */
   private *plain(entry: CommandEntry | null, args: Args): Errand {
     const { talk } = this
+    const { gathered } = talk.output
     const prepare = (call: Call): Leg => {
+      gathered.offer({ calls: [call] })
       const leg = talk.legs.legFor(call)
       if (entry !== null) this.prepareScript(leg, entry, args)
       if (talk.caching !== null) talk.legs.send(leg, talk.caching)
       return leg
     }
-    talk.output.reply((yield* ask(talk, args, plainSlotOf(entry, args), prepare)).reply)
+    const { reply } = yield* ask(talk, args, plainSlotOf(entry, args), prepare)
+    if (!gathered.hasBegun) talk.output.reply(reply)
   }
 
   private special(entry: CommandEntry, args: Args): Errand {
     const { talk } = this
+    const { host, map } = talk.shards
+    const copies = entry.route!.startsWith('split') ? 1 : map.owners.length
+    if (copies * weightOf(args) > errandMax(host.budget)) return refuse(talk, tooLarge('request'))
     switch (entry.route!.split(':')[0]) {
       case 'setting':
         return changeSetting(talk, entry, args)

@@ -15,6 +15,7 @@ import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
 import { isPlaced, isPlaceless } from './refusals.ts'
 import { ANY_SLOT, keysOf } from './routes.ts'
+import { errandMax, tooLarge, weightOf } from './sizes.ts'
 import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
 
 const DISCARD = Args.of('DISCARD')
@@ -22,9 +23,8 @@ const UNWATCH = Args.of('UNWATCH')
 /** What both leave of a connection, once its transaction is gone. */
 const UNWATCHED: Notable = { number: -1, kind: 'transaction', name: 'UNWATCH', words: [], at: 0 }
 const ABORT = '-EXECABORT Transaction discarded because of previous errors.\r\n'
-/** So many requests, and so many of their bytes, go to a shard at a time. */
-const BATCH_STEPS = 8192
-const BATCH_BYTES = 256 * 1024
+/** Requests of so much `weightOf` go to a shard at a time. */
+const BATCH_WEIGHT = 1 << 20
 
 /** A request of the client, and the proxy's own reply if it does not go to a server. */
 interface Step extends Queued {
@@ -41,6 +41,8 @@ export class Transaction {
   isOpen = false
   /** Those of the queued requests. */
   bytes = 0
+  /** See `weightOf`. */
+  private weight = 0
   private queued: Queued[] = []
   private place: Place | null = null
   /** Where it was last begun. */
@@ -62,7 +64,7 @@ export class Transaction {
     this.isOpen = this.isDoomed = this.isSpanning = false
     this.place = this.leg = this.watch = null
     this.queued = []
-    this.bytes = 0
+    this.bytes = this.weight = 0
   }
 
   /** Slots have moved. If the watched one comes back, its server knows nothing of the changes meanwhile. */
@@ -123,6 +125,7 @@ export class Transaction {
     const isLeftOpen = (leg: Leg): boolean => leg.session.isInMulti && (leg !== this.leg || isOwnExec())
     if (this.talk.legs.all().some(isLeftOpen))
       return this.talk.close({ reason: 'state', trouble: 'a shard has refused DISCARD' })
+    if (output.gathered.hasBegun) return this.end()
     this.isOpen ||= !isErrorReply(replies[0] as Uint8Array)
     for (const [i, step] of steps.entries()) {
       const reply = replies[i]!
@@ -137,7 +140,10 @@ export class Transaction {
     if (!isOwnExec() || !this.isOpen) output.reply(replies.at(-1)!)
     else output.reply(this.ownResult || (yield* runSpanning(this.talk, this.queued)))
     // A server that has refused DISCARD is still in the transaction.
-    if (this.leg?.session.isInMulti) return
+    if (!this.leg?.session.isInMulti) this.end()
+  }
+
+  private end(): void {
     this.unwatch(null)
     this.clear()
   }
@@ -160,9 +166,8 @@ export class Transaction {
   private gather(first: CommandEntry | null, args: Args): Step[] {
     const { input, isLoggedIn, shards } = this.talk
     const steps = [this.judge(first, args)]
-    const until = this.bytes + BATCH_BYTES
-    const hasRoom = (): boolean => steps.length < BATCH_STEPS && this.bytes < until
-    while (isLoggedIn && hasRoom() && !/^(exec|discard)$/.test(steps.at(-1)!.entry?.name ?? '')) {
+    const until = this.weight + BATCH_WEIGHT
+    while (isLoggedIn && this.weight < until && !/^(exec|discard)$/.test(steps.at(-1)!.entry?.name ?? '')) {
       const next = input.peek()
       const entry = next && shards.routes.find(next)
       if (next === null || entry?.route === 'quit' || entry?.name === 'reset') break
@@ -174,8 +179,10 @@ export class Transaction {
   private judge(entry: CommandEntry | null, args: Args): Step {
     // A server would route it by its keys before it refuses it.
     if (entry?.name === 'watch') return { entry, args, own: refusal(this.talk, errors.watchInMulti) }
-    const error = entry === null ? null : this.objection(entry, args)
-    this.bytes += args.extent()
+    this.weight += weightOf(args)
+    const fits = this.weight <= errandMax(this.talk.shards.host.budget) || entry?.route === 'transaction'
+    if (fits) this.bytes += args.extent()
+    const error = fits ? entry && this.objection(entry, args) : tooLarge('transaction')
     this.isDoomed ||= error !== null
     if (error !== null) return { entry, args, own: refusal(this.talk, error) }
     if (entry?.name.match(/^eval(_ro)?$/)) this.talk.shards.scripts.noteEval(args)
@@ -224,6 +231,14 @@ export class Transaction {
         return legs.send(leg, isHeldBack ? DISCARD : step.args, new Call(route.slot))
       })
       calls.push(...own.filter(call => call !== null))
+      const replies = (some: Step[]): (Uint8Array | string)[] =>
+        some.map((step, i) => step.own ?? own[i]!.reply)
+      const exec = steps.at(-1)!.entry?.name === 'exec' && !isOwnExec() ? own.at(-1) : null
+      // When the reply to EXEC begins, the same shard has answered all steps before it.
+      const begin = (): void => {
+        for (const reply of replies(steps.slice(0, -1))) talk.output.reply(reply)
+      }
+      if (exec) talk.output.gathered.offer({ calls: [exec], begin })
       if (calls.length > 0) yield
       const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
       const opening = begins || earlier === this.queued ? calls[0] : undefined
@@ -231,7 +246,7 @@ export class Transaction {
         talk.close({ reason: 'state', trouble: 'a shard has refused MULTI after another took it' })
         return null
       }
-      if (withdrawn === undefined) return steps.map((step, i) => step.own ?? own[i]!.reply)
+      if (withdrawn === undefined) return replies(steps)
       route.slot = withdrawn.slot
       route.askAt = withdrawn.askAt
     }

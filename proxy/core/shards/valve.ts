@@ -54,8 +54,7 @@ export class Valve implements Holder {
 
   /** After a read from the client. @param hasCompleted it has ended a request */
   received(hasCompleted: boolean): void {
-    const { parser } = this.owner.input
-    const expected = parser.heldBytes() + parser.missingBytes()
+    const expected = this.owner.input.arrivingBytes
     if (expected > FREE_INPUT && !this.owner.input.hasMore)
       this.budget.intake.received(this, expected, hasCompleted && this.owner.queuedBytes === 0)
   }
@@ -70,7 +69,7 @@ export class Valve implements Holder {
     const { budget, client, owner } = this
     const { input, output } = owner
     this.pending = client.pending()
-    this.count(input.bytes + owner.queuedBytes + output.heldBytes + output.gatheredBytes + this.pending)
+    this.count(input.bytes + owner.queuedBytes + output.heldBytes + output.gathered.bytes + this.pending)
     if (this.pending === 0) this.blockedS = 0
     else this.awaitDrain()
     const mayWriteAhead = this.isBehind && (!budget.isTight || this.blockedS > 0)

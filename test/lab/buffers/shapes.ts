@@ -42,6 +42,7 @@ export const shapes = {
   'small-pipelines': times => readers(100 * times, 10, repeat(30, GET)),
   transactions: times => readers(100 * times, 200, [['MULTI'], GET, ['EXPIRE', 'hot', 999], ['EXEC']]),
   'many-values': times => readers(100 * times, 100, [['MGET', ...Array(18).fill('hot')]]),
+  'spanning-reply': times => readers(1, 100 * times, [['MGET', ...Array(600).fill('hot')]]),
   collection: times => ({
     setup: ['RPUSH', 'hot', ...Array(2000).fill(kilobytes(1))],
     crowds: [{ clients: 20 * times, requests: [['LRANGE', 'hot', 0, -1]] }],

@@ -133,6 +133,11 @@ export const rules: Rule[] = [
     /to be less than/,
     [DISPATCHER, 'else if (this.hoards)', 'else if (false)'],
   ),
+  rowsIn('simulation/shard-proxy/large-replies.test.ts')(
+    'large replies that span shards are passed on as they arrive',
+    /to be less than/,
+    [DISPATCHER, ' || gathered.holdsBack(leg)', ''],
+  ),
   gathering('the parts of MGET count against the budget, and few clients gather them at a time', /to be 8/, [
     'proxy/core/shards/traffic.ts',
     'if (keys > 0) shards',

@@ -61,7 +61,8 @@ export class VirtualClient {
 
   private receive(text: string): void {
     this.received += text
-    if (this.keepsBytes) return
+    // To look at a large reply copies it, so that is done only when it may have ended.
+    if (this.keepsBytes || !text.includes('\n')) return
     for (let end = endOfReply(this.received, 0); end > 0; end = endOfReply(this.received, 0)) {
       this.replies.push(this.received.slice(0, end - 2))
       this.received = this.received.slice(end)
