@@ -65,7 +65,7 @@ export class Session implements ConnectionEvents, UpstreamEvents {
   private wasLive = false
   /** When the phase began, and the wait for a primary; and the replies at the end of that wait. */
   private phaseAt = 0
-  private heldAt: number
+  heldAt: number
   private answeredBefore = 0
   /** Why the last server was lost. */
   private trouble: string

@@ -1,6 +1,6 @@
 /**
  * Makes an errand's large reply from those of its calls while they arrive, so that the proxy never holds it
- * whole. A session cuts a reply only between lines or inside a string, so each piece can be scanned by itself.
+ * whole. A session cuts a reply only between lines or inside a string, so each piece can be scanned alone.
  */
 import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { free } from '../../../shared/bytes/spare-buffers.ts'

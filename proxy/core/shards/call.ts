@@ -28,6 +28,8 @@ export class Call {
   askAt = ''
   /** Set if it only changes the connection, which the next connection can begin with instead. */
   change: Notable | null = null
+  /** It is given up when its shard has been absent for so long. */
+  patienceMs: number = Number.POSITIVE_INFINITY
   onAnswer: (() => void) | null = null
 
   constructor(slot: number = THIS_SHARD) {

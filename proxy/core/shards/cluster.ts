@@ -120,6 +120,7 @@ export class Cluster implements Backend, Shards {
     watches.tick(!this.isKnown || map.owners.some(({ parked }) => parked.size > 0))
     for (const shard of map.shards.values()) {
       if (!shard.isDown || this.connected === 0) shard.upAt = now
+      shard.noteService(now)
       if (isReview) shard.review(now, holdMs, shard.isLost || this.connected === 0)
       else shard.tick(now, holdMs)
     }

@@ -6,13 +6,16 @@ import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import type { Stretch } from './assembly.ts'
 import { Call, isErrorReply } from './call.ts'
 import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
-import { mergeInfo } from './info.ts'
+import { asksForKeyspace, mergeInfo } from './info.ts'
 import type { Leg } from './leg.ts'
 import { failureOf, lengthOf, merged, mergeTexts } from './merge.ts'
 import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 
 export const SPAN_REMEDY = ", or give the proxy 'cross-shard-writes yes'"
+
+const INFO_PATIENCE_MS = 1000
+const SCRIPT_PATIENCE_MS = 5000
 
 export function mergeOf({ route }: CommandEntry): Merge {
   return route!.slice(route!.indexOf(':') + 1) as Merge
@@ -51,8 +54,18 @@ function oneAfterAnother(calls: readonly Call[]): Stretch[] | null {
 }
 
 /**
- * Ends when each shard of the present map has answered. If the request is about keys, a shard runs it only if
- * it has exactly the slots that the map says, and is asked again if they have changed since.
+ * For how long a shard has to be absent before a request does without it. Libraries send these when they
+ * connect, and nothing else before the reply. The proxy supplies a script later, but only to its own clients,
+ * so a script waits out a usual failover.
+ */
+function patienceFor({ name }: CommandEntry, args: Args): number {
+  if (name === 'script|load' || name === 'script|exists') return SCRIPT_PATIENCE_MS
+  return name === 'info' && !asksForKeyspace(args) ? INFO_PATIENCE_MS : Number.POSITIVE_INFINITY
+}
+
+/**
+ * Ends when each shard of the present map has answered, or can be spared. If the request is about keys, a
+ * shard runs it only if it has exactly the slots that the map says, and is asked again if they have changed.
  */
 export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args): Errand {
   const { legs, output, shards } = talk
@@ -60,8 +73,12 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
   const isAboutKeys = entry.route!.startsWith('slots')
   const asked = new Map<ClusterShard, { readonly slots: string; readonly call: Call }>()
   const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
+  const patienceMs = patienceFor(entry, args)
+  const hasAnswered = (shard: ClusterShard): boolean => asked.get(shard)?.call.isAnswered === true
+  const isSpared = (shard: ClusterShard): boolean =>
+    shard.isAbsentFor(patienceMs) && shards.map.owners.some(each => !each.isAbsentFor(patienceMs))
   const isDue = (shard: ClusterShard): boolean =>
-    !asked.get(shard)?.call.isAnswered || asked.get(shard)!.slots !== slotsOf(shard)
+    hasAnswered(shard) ? asked.get(shard)!.slots !== slotsOf(shard) : !isSpared(shard)
   if (entry.name === 'script|load' && talk.isLoggedIn) shards.scripts.note(args, 2)
   while (shards.map.owners.some(isDue)) {
     for (const shard of shards.map.owners.filter(isDue)) {
@@ -69,18 +86,19 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
       if (isAboutKeys) legs.send(leg, Args.of('PROXY', 'SLOTS', slotsOf(shard)))
       if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.supply(leg, args, i)
       asked.set(shard, { slots: slotsOf(shard), call: legs.send(leg, args) })
+      if (!shard.isAbsentFor(patienceMs)) for (const call of leg.calls) call.patienceMs = patienceMs
     }
-    const calls = shards.map.owners.map(shard => asked.get(shard)!.call)
+    const calls = shards.map.owners.flatMap(shard => asked.get(shard)?.call ?? [])
     if (merge === 'concat') output.gathered.offer({ calls, elements: () => oneAfterAnother(calls) })
     yield
     if (output.gathered.hasBegun) return
   }
   const { owners } = shards.map
-  const replies = owners.map(shard => asked.get(shard)!.call.reply)
+  const replies = owners.filter(hasAnswered).map(shard => asked.get(shard)!.call.reply)
   if (entry.name === 'script|flush' && !replies.every(isErrorReply)) shards.scripts.clear()
   if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
   if (merge !== 'info') output.reply(merged(merge, replies))
-  else replyWithInfo(talk, replies)
+  else replyWithInfo(talk, replies, owners.length - replies.length)
 }
 
 /**
@@ -90,12 +108,12 @@ export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args)
 export function* introduce(talk: Conversation, args: Args): Errand {
   const { legs, shards } = talk
   const choose = (): Leg => legs.at(shards.map.owners.find(({ isWell }) => isWell) ?? shards.anyShard())
-  replyWithInfo(talk, [(yield* ask(talk, args, ANY_SLOT, choose)).reply])
+  replyWithInfo(talk, [(yield* ask(talk, args, ANY_SLOT, choose)).reply], 0)
 }
 
-function replyWithInfo({ output, shards }: Conversation, replies: Uint8Array[]): void {
+function replyWithInfo({ output, shards }: Conversation, replies: Uint8Array[], missing: number): void {
   output.reply(
-    failureOf('info', replies) ?? mergeTexts(replies, texts => mergeInfo(texts, shards.map.owners)),
+    failureOf('info', replies) ?? mergeTexts(replies, texts => mergeInfo(texts, shards.map.owners, missing)),
   )
 }
 

@@ -3,13 +3,13 @@
  * them all, so that the error of any can still be that reply. Beyond that, an `Assembly` passes it on as it
  * arrives, and only the shard that has its next bytes is read.
  */
+import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import type { Budget } from '../budget.ts'
 import { WINDOW } from '../flow.ts'
 import { Assembly, type Recipe } from './assembly.ts'
 import type { Call } from './call.ts'
 import type { Leg } from './leg.ts'
 import type { Legs } from './legs.ts'
-import type { Output } from './output.ts'
 import { errandMax } from './sizes.ts'
 
 /** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
@@ -17,14 +17,22 @@ export const HELD_MAX: number = 4 * WINDOW
 /** The most that is gathered before the reply begins, unless the budget is tight. */
 const WHOLE_MAX = 8 << 20
 
+/** What it needs of the client's `Output`. */
+interface Outlet {
+  readonly bytes: ByteQueue
+  readonly muted: number
+  isTorn: boolean
+  reply(reply: Uint8Array | string): void
+}
+
 export class Gathered {
   bytes = 0
   private recipe: Recipe | null = null
   private assembly: Assembly | null = null
-  private readonly output: Output
+  private readonly output: Outlet
   private readonly budget: Budget
 
-  constructor(output: Output, budget: Budget) {
+  constructor(output: Outlet, budget: Budget) {
     this.output = output
     this.budget = budget
   }
@@ -84,7 +92,7 @@ export class Gathered {
     this.output.isTorn = this.assembly.awaited !== undefined
   }
 
-  /** Whether that leg has to stop reading. A withdrawn call is sent again only when all others have landed. */
+  /** Whether that leg has to stop reading. A withdrawn call goes on only when all others have landed. */
   holdsBack({ calls }: Leg): boolean {
     const awaited = this.bytes > HELD_MAX ? this.awaited : undefined
     return awaited !== undefined && awaited.withdrawn === null && !calls.includes(awaited)

@@ -35,7 +35,18 @@ export function needsOnlyOneShard({ name }: CommandEntry, args: Args): boolean {
   return args.argc > 1
 }
 
-export function mergeInfo(texts: readonly string[], shards: readonly ClusterShard[]): string {
+/** Whoever names this section wants to count the keys, and has no use for a part of them. */
+export function asksForKeyspace(args: Args): boolean {
+  for (let i = 1; i < args.argc; i++) if (args.is(i, 'KEYSPACE')) return true
+  return false
+}
+
+/** @param missing so many of the shards have not answered, which is said whatever sections were asked for */
+export function mergeInfo(
+  texts: readonly string[],
+  shards: readonly ClusterShard[],
+  missing: number,
+): string {
   const sections: Sections = new Map()
   for (const text of texts) {
     let fields = new Map<string, string[]>()
@@ -51,6 +62,8 @@ export function mergeInfo(texts: readonly string[], shards: readonly ClusterShar
     const place = `ip=${primary?.host},port=${primary?.port}`
     cluster?.set(`holdfast_shard${i}`, [`id=${id},${place},slots=${count},node=${primaryId}`])
   }
+  if (missing > 0)
+    sections.getOrInsert('# Cluster', new Map()).set('holdfast_missing_shards', [String(missing)])
   return [...sections]
     .map(([title, fields]) => {
       const lines = [...fields.keys()].map(name => `${name}:${mergedValue(name, fields)}\r\n`)

@@ -160,7 +160,7 @@ export class Legs {
     for (const leg of this.stopped) if (leg.review()) this.stopped.delete(leg)
   }
 
-  /** Takes back what waits for a shard that is down, if another could serve it or it is only a change. */
+  /** Takes back what waits for a shard that is down, if another could serve it or it can be spared. */
   rescue(): void {
     const { map } = this.shards
     for (const { calls, isLive, isReady, session, shard } of this.all()) {
@@ -171,7 +171,7 @@ export class Legs {
       }
       if (isReady || calls.length === 0) continue
       const changes = calls.flatMap(({ change }) => change ?? [])
-      if (changes.length === calls.length) session.abandon()
+      if (calls.every(({ change, patienceMs }) => change || shard.isAbsentFor(patienceMs))) session.abandon()
       else if (!isLive && calls.some(isMisplaced)) session.withdraw()
       if (calls.length === 0) for (const change of changes) session.adopt(change)
     }

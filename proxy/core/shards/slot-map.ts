@@ -24,6 +24,18 @@ export class ClusterShard extends Shard {
   /** The ID of its primary, and that of the node that has last said so itself. */
   primaryId = ''
   confirmedBy = ''
+  /** Until when its primary has answered and taken every session. Without a quorum it only answers. */
+  private servedAt = this.now()
+
+  /** Ten times a second. */
+  noteService(now: number): void {
+    if (!this.isConfirmed) return
+    this.servedAt = this.waiting.values().reduce((first, { heldAt }) => Math.min(first, heldAt), now)
+  }
+
+  isAbsentFor(ms: number): boolean {
+    return this.now() - this.servedAt >= ms
+  }
 
   /** Whether a request would probably not have to wait. */
   get isWell(): boolean {
