@@ -176,7 +176,7 @@ export function authorityIn(
   return { acting, record: isConfirmed(acting) ? acting!.record : latest }
 }
 
-/** The active site keeps it. A server's own data may have later versions, which a promotion has undone. */
+/** The active site keeps it. A server's own data may have a version that the active site has not taken. */
 function recordOfStandby({ pair, role }: Standing): DeploymentRecord | null {
   return role === 'standby' ? pair!.standby : null
 }

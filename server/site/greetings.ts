@@ -4,7 +4,11 @@
  * login is refused asks with SITE RECORD, because the passwords may have changed while it was away.
  */
 
-import { DEPLOYMENT_ID, type DeploymentMember } from '../../shared/replication/deployment.ts'
+import {
+  DEPLOYMENT_ID,
+  type DeploymentMember,
+  deploymentRecord,
+} from '../../shared/replication/deployment.ts'
 import * as schema from '../../shared/replication/schema.ts'
 import { SITE_ROLES, type SiteRecord, siteRecord } from '../../shared/replication/sites.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
@@ -30,6 +34,7 @@ const GREETING = record({
   role: orNull(oneOf(SITE_ROLES)),
   record: orNull(siteRecord),
   bid: optional(bid),
+  members: optional(deploymentRecord),
   isLoading: flag,
   isSure: flag,
   rank,
@@ -48,11 +53,11 @@ const GREETING = record({
 })
 
 /** What the core takes for granted, beyond the form. */
-function isCoherent({ bid, deployment, record }: Greeting): boolean {
+function isCoherent({ bid, deployment, members, record }: Greeting): boolean {
   const isSound = ({ active, seal, standby }: SiteRecord): boolean =>
     flawOf(active) === null &&
     (standby === null ? seal === undefined : standby.id !== active.id && flawOf(standby) === null)
-  if (record !== null && !isSound(record)) return false
+  if ((record !== null && !isSound(record)) || (members && flawOf(members) !== null)) return false
   return (
     bid === undefined ||
     (isSound(bid.record) && bid.record.active.id === deployment && bid.members.length > 0)

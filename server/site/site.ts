@@ -14,7 +14,16 @@ import type { SiteRules } from '../quorum/site-rules.ts'
 import { hasDataFor } from './core/bids.ts'
 import { charterOf, checkInvariants, decide } from './core/decide.ts'
 import type { Facts, Greeting, Lag } from './core/facts.ts'
-import { isActivePrimary, latestOf, NO_DATA, partnerIn, primaryOf, rankOf, serversOf } from './core/facts.ts'
+import {
+  isActivePrimary,
+  latestOf,
+  NO_DATA,
+  partnerIn,
+  primaryOf,
+  rankOf,
+  serversOf,
+  unknownMembers,
+} from './core/facts.ts'
 import { declines } from './core/learning.ts'
 import type { Outcome } from './core/orders.ts'
 import { type Asking, hasCertainty, refuseFounding } from './core/returning.ts'
@@ -288,6 +297,7 @@ export class Site implements SiteRules {
       role: state?.role ?? null,
       record: state?.record ?? null,
       bid: state?.bid,
+      members: unknownMembers(facts),
       isLoading: server.loading,
       isSure: facts.isSure,
       rank: rankOf(facts),

@@ -10,7 +10,16 @@ import { tracked } from '../../deployment/changes.ts'
 import { isPassive, type SiteState } from '../../quorum/core/site-state.ts'
 import { type Member, sameAddress } from '../../quorum/sync-set.ts'
 import { betterBid, campaign, enter, forcedHere, hasDataFor, mayEnter, plannedBid } from './bids.ts'
-import { type Action, type Facts, isSameEpoch, latestOf, primaryOf, serversOf } from './facts.ts'
+import {
+  type Action,
+  type Facts,
+  type Greeting,
+  isSameEpoch,
+  latestOf,
+  overrides,
+  primaryOf,
+  serversOf,
+} from './facts.ts'
 import { correction, forkOf, isContested, learn, newsOf, roleIn } from './learning.ts'
 import { areMost, isMisledFounder, orphanedRecord } from './returning.ts'
 
@@ -111,7 +120,7 @@ function maintain(facts: Facts, known: SiteRecord): Action | null {
   const active = deployment !== null && isLater(deployment, record.active) ? deployment : record.active
   const answering = serversOf(facts, record.standby.id)
   const standby = withPresent(
-    record.standby,
+    answering.reduce(withOwnChanges, record.standby),
     answering.map(({ from }) => from),
   )
   const informed = answering.filter(each => isSameEpoch(each.record, record))
@@ -123,6 +132,12 @@ function maintain(facts: Facts, known: SiteRecord): Action | null {
     return null
   const changes = { active, standby, metIn, charter: charterOf(facts), version: record.version + 1 }
   return { type: 'log', record: { ...record, ...changes } }
+}
+
+/** A site's changes of its members are not undone with its lost writes: a removed server may be gone. */
+function withOwnChanges(kept: DeploymentRecord, { members }: Greeting): DeploymentRecord {
+  if (!overrides(members, kept)) return kept
+  return isLater(members!, kept) ? members! : { ...members!, version: kept.version + 1 }
 }
 
 /** Describes the present sync set. */

@@ -1,6 +1,11 @@
 /** What goes into the decisions about sites, what comes out, and the plain conclusions from it. */
 
-import type { DeploymentMember, DeploymentRecord } from '../../../shared/replication/deployment.ts'
+import {
+  type DeploymentMember,
+  type DeploymentRecord,
+  isLater,
+} from '../../../shared/replication/deployment.ts'
+import { jsonOf } from '../../../shared/replication/schema.ts'
 import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
 import type { Branch } from '../../log/ancestry.ts'
 import type { Address } from '../../peers/address.ts'
@@ -19,6 +24,8 @@ export interface Greeting {
   readonly role: SiteState['role'] | null
   readonly record: SiteRecord | null
   readonly bid?: Bid | undefined
+  /** See `unknownMembers`. */
+  readonly members?: DeploymentRecord | undefined
   /** While it loads, or refuses our login, only the record and the bid count. */
   readonly isLoading: boolean
   /** See `Facts`. */
@@ -117,6 +124,18 @@ export function latestOf({ logged, set, state }: Pick<Facts, 'logged' | 'set' | 
   const known = state?.record ?? null
   if (logged === null || logged.charter.origin !== set?.origin) return known
   return known?.id === logged.id && supersedes(known, logged) ? known : logged
+}
+
+/** What a site has changed about its members after the last version that the site which replaced it got. */
+export function unknownMembers({ deployment, state }: Facts): DeploymentRecord | undefined {
+  const isReplaced = state?.role === 'deposed' || state?.role === 'standby'
+  return isReplaced && overrides(deployment, state.record.standby) ? deployment! : undefined
+}
+
+/** Both sites may have raised the version, so an equal one with other members counts too. */
+export function overrides(own: DeploymentRecord | null | undefined, kept: DeploymentRecord | null): boolean {
+  if (!own || own.id !== kept?.id || isLater(kept, own)) return false
+  return isLater(own, kept) || jsonOf(own.members) !== jsonOf(kept.members)
 }
 
 export function isSameEpoch(a: SiteRecord | null | undefined, b: SiteRecord): boolean {

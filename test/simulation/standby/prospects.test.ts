@@ -12,7 +12,6 @@ import { Site } from '../sites/site.ts'
 import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
-import { Pair } from './pair.ts'
 
 /** The server notices only when it next measures its disk. */
 function leaveFree({ node }: Machine, free: number): void {
@@ -83,26 +82,4 @@ test('a failover in a cluster has the disks measured, and may lead away from a f
   leaveFree(ofA, 2 ** 39)
   leaveFree(a, 0)
   await look()
-})
-
-test('a change of members that a promotion has undone does not count in the rejoined site', async () => {
-  const it = Pair.joined()
-  const { record } = it.east[0].node.deployment
-  const members = [...record.members, { kind: 'proxy', host: '10.0.3.1', port: 16379 }]
-  it.isolate(...it.east)
-  it.insist(
-    it.east[0],
-    `DEPLOYMENT SET ${JSON.stringify({ ...record, version: record.version + 1, members })}`,
-  )
-  it.order(it.west[0], 'PROMOTE')
-  it.primary(it.west)
-  it.world.network.heal()
-  it.eventually(() => it.roles(it.east) === 'deposed')
-  it.isolate(...it.east)
-  for (const each of it.east) it.insist(each, 'SITE REJOIN')
-  const seeds = record.members
-  const site = await new ToolProcess(it.world).finish(() =>
-    operate(bareTarget(seeds), { seeds }, op => op.site()),
-  )
-  expect(site).toMatchObject({ role: 'standby', record })
 })
