@@ -25,7 +25,7 @@ import {
   snapshotName,
   UNSHARDED,
 } from './layout.ts'
-import { sizeLimit } from './reach.ts'
+import { limitsOf, retentionOf, sizeLimit } from './reach.ts'
 import { type Owner, Registration } from './registration.ts'
 import { Pruning, type Situation } from './retention.ts'
 import type { SnapshotFile } from './snapshot-file.ts'
@@ -316,9 +316,9 @@ export class Archiver {
   /** Soon, after each snapshot and change of the limits; and while uploads fail, as to a full store. */
   private *retain(): Task {
     const { turns } = this.parts
-    const { logger, store } = this.server
+    const { logger } = this.server
     const lane = this.lanes.retention
-    const limits = (): string => `${store.number('backup-retention')} ${store.text('backup-max-size')}`
+    const limits = (): string => `${retentionOf(this.server)} ${limitsOf(this.server, 'size')}`
     for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ; ) {
       const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
       yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed())
@@ -346,7 +346,7 @@ export class Archiver {
     const live = [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])]
     return {
       nowMs,
-      retentionMs: 1000 * store.number('backup-retention'),
+      retentionMs: 1000 * retentionOf(this.server),
       intervalMs: 1000 * store.number('backup-snapshot-interval'),
       bytesMax: sizeLimit(this.server, live.length),
       isSole,

@@ -13,13 +13,13 @@ import { FileDisk, type FileThreads } from '../persistence/files/file-disk.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ShutdownStep } from '../scheduler/shutdown-step.ts'
-import type { Task } from '../scheduler/task.ts'
+import { runTask, type Task } from '../scheduler/task.ts'
 import { REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
 import { Identity } from './identity.ts'
 import { Lane } from './lane.ts'
-import { isShardFolder, shardOf, suffixOf, UNSHARDED } from './layout.ts'
+import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { Marker, type MarkerParts, type Member } from './marker.ts'
 import { demandedMs } from './reach.ts'
 import type { Peer } from './registration.ts'
@@ -28,6 +28,7 @@ import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
 import { MEMORY_SHARE, Spool } from './spool.ts'
 import { type BackupStatus, NO_UPKEEP } from './status.ts'
 import type { StorePort } from './store.ts'
+import { StoredFolder } from './stored-folder.ts'
 import { Troubles } from './troubles.ts'
 
 /** The time between two marks while there are writes. */
@@ -245,15 +246,30 @@ export class Backups implements Member {
     if (note.site !== undefined && note.site !== this.server.store.text('deployment-id')) return this.forget()
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
     const { cluster, identity } = this.parts
-    if (this.shard !== undefined) identity.follow(shardOf(this.shard) + suffixOf(note.folder))
+    if (this.shard !== undefined) this.follow(this.shard, shardOf(this.shard) + suffixOf(note.folder))
     if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
     const { startedAt } = this.server
     this.hasMissedMarks = false
     this.isMarkOutdated = note.timeMs < startedAt && this.nowMs >= startedAt
     if (!this.isMarkOutdated) this.troubles.watchForGap(note)
     if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
-    if (note.archiver !== this.name) this.relieve()
+    if (note.archiver !== this.name || this.archiver?.shard !== this.shard) this.relieve()
     if (this.archiver === null) this.progress = note.progress
+  }
+
+  /** A primary that follows a detached replica shows that this was its successor, and no copy. */
+  private follow(last: string, folder: string): void {
+    const { identity, replication, store, turns } = this.parts
+    const hasLed = identity.role === 'host' && isUnsharded(last)
+    identity.follow(folder, replication.isReplica(), this.held.last && last)
+    if (!hasLed || folder === last) return
+    const lane = new Lane(store, turns)
+    const fact = { timeMs: this.nowMs, kind: 'into', value: folder } as const
+    runTask(
+      lane.retrying(function* () {
+        yield* new StoredFolder(lane, last).record(fact)
+      }),
+    )
   }
 
   /**

@@ -4,6 +4,7 @@
  *   place      A server at this place has archived here. The value is a hash, and the object has the text.
  *   with       That folder is another shard's of the same cluster.
  *   from       The servers' files were those of that folder, or of the folders that are `unowned`.
+ *   into       Its primary has become a replica of the one that archives to that folder.
  *   retention  The owner asks for that many seconds.
  *   data       The shard has had keys.
  *   start      Archiving began anew, with that many keys. What happened just before is not known.
@@ -18,7 +19,7 @@ export const UNOWNED = 'unowned'
 
 export interface Fact {
   readonly timeMs: number
-  readonly kind: 'place' | 'with' | 'from' | 'retention' | 'data' | 'start' | 'gap' | 'site' | 'hole'
+  readonly kind: 'place' | 'with' | 'from' | 'into' | 'retention' | 'data' | 'start' | 'gap' | 'site' | 'hole'
   readonly value: string
 }
 

@@ -1,7 +1,8 @@
 /**
  * Which folder of the store a server's log belongs to. The marks of its primary say so, and `backup.state`
  * remembers it for a restart. That file counts only at the place where it was written: a copy of the
- * configuration, or of the whole directory, begins a folder of its own.
+ * configuration, or of the whole directory, begins a folder of its own. So does a replica that becomes a
+ * primary without a failover.
  */
 import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
@@ -17,16 +18,18 @@ interface State {
   readonly folder: string
   readonly place: string
   readonly origin: string | null
+  readonly isGuest: boolean
 }
 
-/** The file is one line: the folder, the hash of the place, the origin or `-`, and the checksum. */
+/** One line: the folder, the hash of the place, the origin or `-`, perhaps `guest`, and the checksum. */
 export function parseState(text: string): State | null {
   const [folder = '', place = '', origin = ''] = text.match(/[\w.]+/g) ?? []
-  return isShardFolder(folder) ? { folder, place, origin: isShardFolder(origin) ? origin : null } : null
+  if (!isShardFolder(folder)) return null
+  return { folder, place, origin: isShardFolder(origin) ? origin : null, isGuest: text.includes(' guest ') }
 }
 
-function formatState({ folder, place, origin }: State): string {
-  return `${folder} ${place} ${origin ?? '-'} `
+function formatState({ folder, place, origin, isGuest }: State): string {
+  return `${folder} ${place} ${origin ?? '-'} ${isGuest ? 'guest ' : ''}`
 }
 
 function hashOf(text: string): string {
@@ -43,8 +46,10 @@ export class Identity {
   suffix: string
   /** For a folder that this process begins. */
   readonly ownSuffix: string
-  /** The folder whose files this server had when it first started at this place. */
+  /** The folder whose files this server had at its first start at this place, or whose log it continues. */
   origin: string | null
+  /** Who wrote the last mark that named its folder: this server or, for a guest, another. Null for nobody. */
+  role: 'host' | 'guest' | null
   private readonly server: Server
   private readonly file: CheckedFile
   /** What the file says or is to say, before its checksum; null if there is no file. */
@@ -68,12 +73,14 @@ export class Identity {
     this.ownSuffix = `.${server.runId.slice(-8)}`
     const isOfThisMode = state !== null && isUnsharded(state.folder) !== isCluster
     const isHome = isOfThisMode && state.place === this.place
+    const exists = (name: string): boolean => orNull(() => files.existsNow(store.path(name))) === true
+    // A node that has run before, but lacks the file, may be a copy.
+    const isNewNode = isCluster && !exists('cluster-config-file')
     if (isHome) this.suffix = suffixOf(state.folder)
-    else this.suffix = isCluster && !isOfThisMode ? '' : this.ownSuffix
+    else this.suffix = isNewNode && !isOfThisMode ? '' : this.ownSuffix
+    this.role = !isHome ? null : state.isGuest ? 'guest' : 'host'
     // Releases up to 0.3.0 have only one folder, and no such file.
-    const hasData = ['dbfilename', 'appenddirname'].some(name =>
-      orNull(() => files.existsNow(store.path(name))),
-    )
+    const hasData = exists('dbfilename') || exists('appenddirname') || (isCluster && !isNewNode)
     this.origin = isHome ? state.origin : (state?.folder ?? (hasData ? UNSHARDED : null))
   }
 
@@ -91,11 +98,26 @@ export class Identity {
     }
   }
 
-  /** A mark has named it. */
-  follow(folder: string): void {
+  /**
+   * A mark has named it.
+   * @param last the folder of the mark before, if this server holds that one
+   */
+  follow(folder: string, isGuest: boolean, last?: string): void {
     if (this.suffix === '' && isUnsharded(folder)) this.origin = UNSHARDED
+    else if (last !== undefined && last !== folder && isUnsharded(folder)) this.origin = last
     this.suffix = suffixOf(folder)
-    this.save(formatState({ folder, place: this.place, origin: this.origin }))
+    this.role = isGuest ? 'guest' : 'host'
+    this.save(formatState({ folder, place: this.place, origin: this.origin, isGuest }))
+  }
+
+  /** Leaves the folder to the primary that it has had it from, which may still run, or return. */
+  branch(): void {
+    const last = UNSHARDED + this.suffix
+    this.follow(
+      `${UNSHARDED}.${hashOf(`${this.server.runId} ${this.server.keyspace.state.now}`).slice(0, 8)}`,
+      false,
+      last,
+    )
   }
 
   /** A server that gets no mark, as in a standby, saves what it has read: only that repairs damage. */

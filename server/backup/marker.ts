@@ -11,6 +11,7 @@ import type { Archiver, ArchiverParts } from './archiver.ts'
 import type { HeldLog } from './held-log.ts'
 import { IDLE_MARK_MS, UNSHARDED } from './layout.ts'
 import { OwnConfig } from './own-config.ts'
+import { logLimits } from './reach.ts'
 import { claimant, logClaim } from './slot-claim.ts'
 import { logTerm } from './terms.ts'
 
@@ -107,7 +108,9 @@ export class Marker {
     if (this.awaitsReplica(now)) return
     if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
     if (cluster !== null) this.claim(cluster)
+    else if (this.isDetached) this.parts.identity.branch()
     this.ownConfig.log()
+    logLimits(server)
     if (this.parts.quorum.memberState.site !== undefined) this.logTerm(0)
     this.tenure ??= {
       timeline: server.random.hex(16),
@@ -148,6 +151,13 @@ export class Marker {
     this.firstLedAt ??= now
     if (enforced || !this.member.hasMissedMarks || now - this.firstLedAt >= DEMOTION_MS) return false
     return this.server.confirmation.replicas.size === 0 && (founding.roster.voters?.length ?? 0) > 1
+  }
+
+  /** It was a replica, and neither a failover nor an election has made it the primary. */
+  private get isDetached(): boolean {
+    const { identity, quorum, replication } = this.parts
+    if (identity.role !== 'guest' || quorum.memberState.site !== undefined) return false
+    return !replication.isSuccessor && !this.isElected
   }
 
   private get isElected(): boolean {

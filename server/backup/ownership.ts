@@ -102,11 +102,13 @@ function isInPlaceOf(heir: Deployment, former: Deployment): boolean {
 
 /**
  * Whether `heir` may be the same one, wiped or moved: it has a place or the files of the other, and that
- * one has not gone on beside it, as the original of a copy does.
+ * one has not gone on beside it, as the original of a copy does, or only until it became its replica.
  */
 export function succeeds(heir: Deployment, former: Deployment): boolean {
   const graceMs = heir.endMs - former.endMs > SILENCE_MS ? OVERLAP_MS : 0
-  if (former.beganMs >= heir.beganMs || former.endMs > heir.beganMs + graceMs) return false
+  const joined = former.facts.findLast(({ kind, value }) => kind === 'into' && ownerOf(value, [heir]))
+  const untilMs = Math.max(heir.beganMs + graceMs, joined ? joined.timeMs + OVERLAP_MS : 0)
+  if (former.beganMs >= heir.beganMs || former.endMs > untilMs) return false
   const names = [...former.folders.map(({ name }) => name), ...(former.facts.length === 0 ? [UNOWNED] : [])]
   return foundedWith(heir, 'from', names) || isInPlaceOf(heir, former)
 }

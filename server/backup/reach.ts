@@ -7,9 +7,41 @@ import { HOUR_MS } from './layout.ts'
 /** What is free shrinks as the history grows, so that settles at a fifth of the room that it has found. */
 export const FREE_SHARE: number = 1 / 4
 
-/** `backup-max-size` in bytes, for one of so many shards; 0 for no limit. */
-export function sizeLimit({ parts, store }: Server, shards: number): number {
-  if (store.text('backup-max-size') !== AUTO) return store.number('backup-max-size')
+/** They have no entry in the metadata. The retention is in seconds. */
+const DEFAULTS = { retention: `${7 * 86_400}`, size: '0' }
+
+type Limit = keyof typeof DEFAULTS
+
+function ownLimit({ store }: Server, name: Limit): string {
+  if (name === 'retention') return `${store.number('backup-retention')}`
+  return store.text('backup-max-size') === AUTO ? AUTO : `${store.number('backup-max-size')}`
+}
+
+/** On a primary that may add to its log. */
+export function logLimits(server: Server): void {
+  for (const name of ['retention', 'size'] as const) {
+    const value = ownLimit(server, name)
+    if (value !== limitsOf(server, name)[1]) server.metadata.set('backup-limit', name, value)
+  }
+}
+
+/** This server's and its primary's. The wider counts: a replica deletes nothing that its primary keeps. */
+export function limitsOf(server: Server, name: Limit): [string, string] {
+  return [ownLimit(server, name), server.metadata.get('backup-limit', name) ?? DEFAULTS[name]]
+}
+
+/** In seconds. */
+export function retentionOf(server: Server): number {
+  return Math.max(...limitsOf(server, 'retention').map(Number))
+}
+
+/** In bytes, for one of so many shards; 0 for no limit. */
+export function sizeLimit(server: Server, shards: number): number {
+  const limits = limitsOf(server, 'size').map(text => (text === AUTO ? shareOfDisk(server, shards) : +text))
+  return limits.includes(0) ? 0 : Math.max(...limits)
+}
+
+function shareOfDisk({ parts }: Server, shards: number): number {
   // A bucket has no size, and a disk that has not answered is no reason to delete anything.
   const free = parts.world.process().resources?.backupDisk?.free ?? Number.MAX_SAFE_INTEGER
   return Math.max(1, Math.floor((FREE_SHARE * free) / shards))

@@ -5,6 +5,7 @@ import { type Fact, UNOWNED, valuesOf } from './facts.ts'
 import type { HeldLog } from './held-log.ts'
 import type { Identity } from './identity.ts'
 import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
+import { retentionOf } from './reach.ts'
 import type { StoredFolder } from './stored-folder.ts'
 
 /** Another shard of the cluster. */
@@ -51,13 +52,14 @@ export class Registration {
     const { held, identity } = owner
     const known = this.known ?? (yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
-    const { origin } = identity
+    // A node of a cluster without `backup.state` may have the files of its shard's folder.
+    const origin = identity.origin === UNSHARDED ? shardOf(folder.name) : identity.origin
     if (isUnsharded(folder.name) || suffixOf(folder.name) !== '') {
       const isKin = origin !== null && (isUnsharded(folder.name) || shardOf(origin) === shardOf(folder.name))
       if (isKin && origin !== folder.name) wanted.push(['from', origin])
     } else if (known.length === 0 && (yield* folder.snapshots()).length > 0) wanted.push(['from', UNOWNED])
     wanted.push(['place', identity.place])
-    if (folder.name !== UNSHARDED) wanted.push(['retention', `${server.store.number('backup-retention')}`])
+    if (folder.name !== UNSHARDED) wanted.push(['retention', `${retentionOf(server)}`])
     for (const peer of owner.peers()) if (peer.isCertain) wanted.push(['with', peer.folder])
     if (server.keyspace.keys() > 0 || held.hasFlushedKeys) wanted.push(['data', 'yes'])
     if (owner.siteRole() !== undefined) wanted.push(['site', owner.siteRole()!])

@@ -100,7 +100,7 @@ export class Pruning {
     return { fromMs: Math.max(cutMs, spans[0]?.fromMs ?? 0), cutMs: Math.max(cutMs, inheritedCutMs) }
   }
 
-  /** A replica that was made a primary beside its own, or a copy of a cluster, has the same folder. */
+  /** Without quorum writes, a failover can leave two primaries with one folder. */
   private *isAlone(): Task<boolean> {
     const { nowMs, timeline } = this.now
     let segments: Segment[] = []
@@ -116,9 +116,7 @@ export class Pruning {
     // A primary that is cut off from its members may still reach the store.
     const isSuccessor = ours.every(each => each.lastMs <= firstMs)
     if (isPredecessor || isSuccessor) return false
-    throw new StoreError(
-      `Another primary archives to ${this.own.name} too and needs its own backup-to, or a clock was set back`,
-    )
+    throw new StoreError(`Another primary archives to ${this.own.name} too, or a clock was set back`)
   }
 
   /** Returns the end of the last hole. */
@@ -129,13 +127,18 @@ export class Pruning {
     const restores = restoresIn(yield* own.list('restores'))
     const { kept, abandoned } = plan(spans, { flushes, restores, facts, peers: yield* this.peers() }, now)
     assert(kept.at(-1) === spans.at(-1), 'the last snapshot is kept')
-    const [front, ...inner] = kept
-      .map((span, at) => ({ fromMs: kept[at - 1]?.untilMs ?? 0, untilMs: span.fromMs }))
-      .filter(({ fromMs, untilMs }) => fromMs < untilMs) as [Interval, ...Interval[]]
+    const bridgeMs = yield* this.bridgeEnd(spans, facts)
+    const front = { fromMs: 0, untilMs: bridgeMs > 0 ? 0 : kept[0]!.fromMs }
+    const inner = kept
+      .map((span, at) => ({
+        fromMs: kept[at - 1]?.untilMs ?? (bridgeMs || span.fromMs),
+        untilMs: span.fromMs,
+      }))
+      .filter(({ fromMs, untilMs }) => fromMs < untilMs)
     const spares = ({ fromMs, untilMs }: Interval): boolean =>
       kept.every(span => span.untilMs <= fromMs || untilMs <= span.fromMs)
     assert([front, ...inner].every(spares), 'no log is deleted that a kept snapshot leads to')
-    const isYoung = spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0
+    const isYoung = bridgeMs > 0 || (spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0)
     const holes = (isYoung ? inner : [front, ...inner]).map(factOf)
     // Until a hole is recorded, only its first snapshot tells where it begins, and a lack of log is damage.
     // All else goes before, which makes room for the record in a full store.
@@ -158,6 +161,14 @@ export class Pruning {
     }
     yield* own.removeEvents(front.untilMs - QUIET_MS)
     return holes.at(-1)?.timeMs ?? 0
+  }
+
+  /** The log before our first snapshot may continue a predecessor's, and stays as long as that. Else 0. */
+  private *bridgeEnd(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
+    for (const name of valuesOf(facts, 'from'))
+      if ((yield* new StoredFolder(this.lane, name).snapshots()).length > 0)
+        return Math.min(spans[0]!.fromMs, holesIn(facts)[0]?.fromMs ?? Infinity)
+    return 0
   }
 
   /** Without a limit on the size, the window has all of their moments. */

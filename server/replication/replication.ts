@@ -45,6 +45,8 @@ export class Replication {
   readonly windDown: WindDown
   /** Called whenever this server has become a primary or a replica; `isReplica()` returns which. */
   readonly onRole: (() => void)[]
+  /** Whether its last promotion was a failover. One that an operator detaches may run beside its primary. */
+  isSuccessor = false
   private readonly rollCall = new RollCall()
   private secondAt: number
 
@@ -256,11 +258,12 @@ export class Replication {
   }
 
   /** Becomes a primary: the data stays, and a new history begins here. */
-  promote(): void {
+  promote(isSuccessor = true): void {
     const { history, replicationLog, server } = this
     if (!this.isReplica()) return
     assert(!this.link.former.isAway, 'a server is promoted only with its keys')
     const hasLog = this.wiring.hasPlace
+    this.isSuccessor = isSuccessor
     this.link.leave()
     server.divergence.end()
     this.windDown.end()

@@ -3,7 +3,9 @@
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { describeClient } from '../../../shared/client/describe.ts'
+import { isSentinel } from '../../../shared/client/peers.ts'
 import { command } from '../../../shared/command/command.ts'
+import { SENTINEL_LIBRARY } from '../../../shared/replication/hello.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { NodeContext } from '../../subsystems.ts'
@@ -51,7 +53,7 @@ function run(replication: Replication, ctx: NodeContext, args: Args): void {
     if (replication.wiring.consensus.governs) {
       if (replication.isReplica()) replication.wiring.consensus.stand()
     } else if (replication.isReplica()) {
-      replication.promote()
+      replication.promote(client.libName === SENTINEL_LIBRARY || isSentinel(client))
       logger.notice(`MASTER MODE enabled (user request from '${describeClient(client, ctx.now, 0)}')`)
     } else if (server.damage.withholdsData) {
       server.divergence.end()

@@ -16,6 +16,7 @@ export type Kind =
   | 'backup-slots'
   | 'backup-config'
   | 'backup-term'
+  | 'backup-limit'
   | 'restore'
   | 'deployment'
   | 'site'
@@ -42,6 +43,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'backup-config': { version: 1, isOfShard: true },
   /** server/backup/terms.ts */
   'backup-term': { version: 1, isOfShard: true },
+  /** server/backup/reach.ts */
+  'backup-limit': { version: 1, isOfShard: true },
   /** server/commands/replication/replconf-restore.ts */
   restore: { version: 1, isOfShard: true },
   /** server/deployment/deployment.ts */

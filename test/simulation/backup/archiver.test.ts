@@ -162,7 +162,7 @@ test('without quorum writes, a replaced primary that goes on archiving does not 
   const { trio, world, servers, count, counted } = archiving('')
   count(servers[0], 200)
   trio.isolate(servers[0])
-  trio.ask(servers[1], 'REPLICAOF NO ONE')
+  trio.failOverTo(servers[1])
   trio.ask(servers[1], 'SET n 1000')
   count(servers[0], 6000)
   const during = world.time.now - 1500

@@ -6,11 +6,12 @@ import { LATEST } from '../../../cli/backups/times.ts'
 import { unstamped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'
-import { EPOCH_MS } from '../world/host.ts'
+import { EPOCH_MS, PROCESS } from '../world/host.ts'
 import { BRIEF, deployment, SMALL } from './deployment.ts'
 import { restored } from './restored.ts'
 
 const UNDO = { beforeFlush: true }
+const CHANGEABLE = 'enable-protected-configs yes'
 
 function cluster(...more: string[]) {
   const scene = new Scene(2, ['backup-to s3://bucket', SMALL, ...more], 2)
@@ -132,6 +133,85 @@ test('a copy of the directories of a stopped cluster has its own history, and de
   expect(await precious(LATEST, { ...UNDO, folder: staging })).toBe('staging')
   expect(store.names('')).toEqual(expect.arrayContaining(ofStaging))
   await expect(restored(world)).rejects.toThrow(/--history: \w{10} \(.* or \w{10}\.\w{8} \(/)
+})
+
+test('a copy of a stopped cluster without its backup.state files deletes nothing', async () => {
+  const { scene, world, servers, store, churn, folder, precious } = cluster('enable-protected-configs yes')
+  const original = folder()
+  for (const server of servers) server.kill()
+  world.run(100)
+  const names = store.names('')
+  for (const server of servers) {
+    for (const name of ['backup.state', 'backup.state.twin']) server.disk.root.names.delete(name)
+    server.boot()
+  }
+  world.run(3000)
+  for (const server of servers) scene.demand(server, `CONFIG SET ${BRIEF.replaceAll('\n', ' ')}`)
+  scene.demand(servers[0], `SET ${KEY} staging`)
+  churn(40)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  expect(await precious(LATEST, { folder: original })).toBe('yes')
+  expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
+})
+
+test.each(['a command', 'its file'])('a replica that %s detaches spares the stopped original', async how => {
+  const { world, servers, primary, store, ask, churn, precious } = deployment(CHANGEABLE, 2)
+  const trial = servers[1]
+  primary.kill()
+  world.run(2000)
+  const names = store.names('')
+  if (how === 'a command') ask('REPLICAOF NO ONE', trial)
+  else {
+    trial.kill()
+    trial.disk.install(
+      PROCESS.configFile,
+      `protected-mode no\nappendonly yes\nbackup-to s3://bucket\n${CHANGEABLE}`,
+    )
+    trial.boot()
+  }
+  world.run(3000)
+  expect(ask(`CONFIG SET ${BRIEF.replaceAll('\n', ' ')}`, trial)).toBe('+OK')
+  ask('SET precious trial', trial)
+  churn(40, trial)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  primary.boot()
+  churn(5)
+  expect(await precious()).toBe('yes')
+})
+
+test('a replica that archives keeps what its primary would keep', () => {
+  const { trio, store, info, churn } = deployment('')
+  const names = store.names('/snapshots/')
+  const trial = trio.add(BRIEF)
+  churn(30)
+  expect(info(trial).backup_archiving).toBe('1')
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+})
+
+test('a failover by hand keeps one history, however late the former primary follows', async () => {
+  const { world, servers, store, ask, info, folder, churn, precious } = deployment('', 2)
+  const [next, beforeMs] = [servers[1], world.time.now]
+  churn(3)
+  ask('REPLICAOF NO ONE', next)
+  churn(20)
+  ask(`REPLICAOF ${next.host} 6379`)
+  ask('SET precious changed', next)
+  churn(20, next)
+  expect(folder()).toBe(folder(next))
+  expect(info(next).backup_gaps).toBe('0')
+  expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
+  expect(await precious(beforeMs)).toBe('yes')
+  expect(await precious()).toBe('changed')
+})
+
+test("a sentinel's failover keeps the folder", () => {
+  const { trio, world, servers, primary, info, folder, churn } = deployment('', 2)
+  const former = folder()
+  trio.watch()
+  primary.kill()
+  world.runUntil(() => servers[1].log.join().includes('MASTER MODE enabled'))
+  churn(5, servers[1])
+  expect(info(servers[1])).toMatchObject({ backup_history: former, backup_archiving: '1' })
 })
 
 test('a shard that is added to a copy does not join it to the original', async () => {

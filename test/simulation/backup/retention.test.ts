@@ -141,8 +141,20 @@ test('a replica that is made a primary beside its own deletes nothing, and its f
   for (const line of ['REPLICAOF NO ONE', 'SET precious staging', 'FLUSHALL']) ask(line, staging)
   churn(40, staging)
   expect(store.names('')).toEqual(expect.arrayContaining(names))
-  expect(info(staging).backup_problem).toContain('Another primary archives to')
-  expect(await precious(LATEST, { beforeFlush: true, timeline: info().backup_timeline })).toBe('yes')
+  expect([info().backup_status, info(staging).backup_status]).toEqual(['ok', 'ok'])
+  expect(await precious(LATEST, { beforeFlush: true })).toBe('yes')
+})
+
+test('two primaries that a failover has left report each other, and delete nothing', () => {
+  const { trio, world, store, info, churn } = deployment('', 2)
+  const rival = trio.add(BRIEF)
+  churn(2)
+  world.run(1500)
+  const names = store.names('')
+  trio.failOverTo(rival)
+  churn(40, rival)
+  expect(store.names('')).toEqual(expect.arrayContaining(names))
+  expect(info(rival).backup_problem).toContain('Another primary archives to')
 })
 
 test('a primary that is cut off takes its successor for no rival', () => {

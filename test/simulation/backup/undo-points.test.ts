@@ -68,7 +68,7 @@ test.each([
   ['receipt', 'before'],
   ['receipt', 'after'],
 ])('with quorum-writes %s, a flush just %s a failover can be undone later', async (mode, when) => {
-  const { trio, world, servers, ask, churn, precious, history } = deployment(
+  const { trio, world, servers, ask, churn, folder, precious, history } = deployment(
     `${SMALL}\nquorum-writes ${mode}`,
     3,
   )
@@ -81,13 +81,13 @@ test.each([
   if (mode !== 'no') trio.until(servers[1], 'state', 'leader')
   if (when === 'after') ask('FLUSHALL', servers[1])
   churn(30, servers[1])
-  expect(await precious(LATEST, UNDO)).toBe('yes')
+  expect(await precious(LATEST, { ...UNDO, folder: folder(servers[1]) })).toBe('yes')
   expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
 })
 
 test('snapshots of a second primary do not pass for the one that an undo needs', async () => {
-  const { world, servers, ask, churn, precious } = deployment('backup-max-size 160kb', 2)
-  ask('REPLICAOF NO ONE', servers[1])
+  const { trio, world, servers, ask, churn, precious } = deployment('backup-max-size 160kb', 2)
+  trio.failOverTo(servers[1])
   churn(16, servers[1])
   ask('FLUSHALL')
   servers[1].kill()

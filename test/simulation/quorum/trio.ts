@@ -94,6 +94,13 @@ export class Trio {
     return this.servers.find(leads)!
   }
 
+  /** Without quorum writes: promotes a replica as a sentinel does. */
+  failOverTo(server: Machine): void {
+    const client = this.connect(server)
+    for (const line of ['CLIENT SETNAME sentinel-1-cmd', 'REPLICAOF NO ONE']) client.ask(line)
+    client.close()
+  }
+
   elect(server: Machine): void {
     this.ask(server, 'REPLICAOF NO ONE')
     this.until(server, 'state', 'leader')

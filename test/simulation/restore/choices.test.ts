@@ -131,14 +131,14 @@ test('a shard that was empty belongs to the flush that is nearest, and alone is 
 })
 
 test("an undo does not take a rival's flush from before the last failover", async () => {
-  const { world, servers, ask, churn, info, history } = deployment('', 3)
-  ask('REPLICAOF NO ONE', servers[1])
+  const { trio, world, servers, ask, churn, info, history } = deployment('', 3)
+  trio.failOverTo(servers[1])
   churn(4)
   ask('FLUSHDB')
   churn(2)
   send(world, servers[1], 'FLUSHALL')
   for (const server of servers.slice(0, 2)) server.kill()
-  ask('REPLICAOF NO ONE', servers[2])
+  trio.failOverTo(servers[2])
   churn(4, servers[2])
   const shard = await history()
   expect(await shard.flushes()).toHaveLength(2)
