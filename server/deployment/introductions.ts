@@ -8,6 +8,8 @@
  *   data   that the primary is not unfounded, because we have keys
  *   site   that it is the active site's primary, of which we are the standby
  *   none   nothing; a sync set and the cluster bus have their own checks
+ *
+ * A primary of the same deployment answers `ASYNCHRONOUS` if its quorum writes are off.
  */
 import { type DeploymentRecord, membersOf } from '../../shared/replication/deployment.ts'
 import { word } from '../../shared/replication/schema.ts'
@@ -28,6 +30,7 @@ interface Own {
 /** A replica that was refused asks again within this time, ms. */
 const ASKED_MS = 3000
 const UNFOUNDED = 'UNFOUNDED'
+const ASYNCHRONOUS = 'ASYNCHRONOUS'
 
 export class Introductions implements Identity {
   /** As our primary has said; Redis and earlier releases always serve. */
@@ -63,6 +66,20 @@ export class Introductions implements Identity {
 
   answered(line: string): void {
     this.isPrimaryServing = line !== `+${UNFOUNDED}`
+    if (line === `+${ASYNCHRONOUS}`) this.quorum.after(0, () => this.takeMode())
+  }
+
+  /**
+   * A new disk may have a file from before the mode was switched off, which would count at a promotion. In
+   * the chart all files are current, and a new pod may be the first with a new mode.
+   */
+  private takeMode(): void {
+    const { governs, memberState, server } = this.quorum
+    const isNew = memberState.deployment === undefined && !governs && memberState.site === undefined
+    if (!isNew || server.settings.quorumWrites === 'no' || server.store.text('deployment-domain') !== '')
+      return
+    server.logger.notice('Deployment: its quorum writes are off, so this new server takes that mode.')
+    this.quorum.switchOff()
   }
 
   answer(peer: ReplicaPeer, text: string): { readonly status: string } | { readonly error: string } {
@@ -84,7 +101,9 @@ export class Introductions implements Identity {
     const lacks = wantsRecord
       ? own.record === null
       : demand === 'data' && own.mustJoin && quorum.server.keyspace.keys() === 0
-    if (!lacks) return { status: own.mustJoin ? UNFOUNDED : 'OK' }
+    const isOff =
+      id === own.id && own.record !== null && quorum.state === 'off' && !quorum.replication.isReplica()
+    if (!lacks) return { status: own.mustJoin ? UNFOUNDED : isOff ? ASYNCHRONOUS : 'OK' }
     if (!quorum.server.loading) this.refusedAt = quorum.now()
     return { error: "NOMASTERLINK this server lacks the deployment's record, and so its data" }
   }

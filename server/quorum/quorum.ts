@@ -319,7 +319,7 @@ export class Quorum {
     this.switchOff()
   }
 
-  private switchOff(): void {
+  switchOff(): void {
     this.server.store.put('quorum-writes', ['no'])
     this.directiveChanged()
   }

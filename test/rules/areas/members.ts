@@ -122,6 +122,12 @@ export const rules: Rule[] = [
     'primary.lastInfoSent > master.recordOfferedAt && !primary.infoPending',
     'true',
   ]),
+  rule(
+    'a server without a record takes the mode `no` from its primary',
+    'a reinstalled server whose file is older than the switch to no leaves quorum writes off',
+    /leader/,
+    [INTRODUCTIONS, 'this.quorum.switchOff()', ''],
+  ),
   stray('an address is removed although a member moves there meanwhile', /the voters/, [
     'cli/members/change.ts',
     'movedSince(first, last)',

@@ -113,6 +113,12 @@ export const rules: Rule[] = [
     '? latestOf(this.observer) :',
     '? null :',
   ]),
+  {
+    name: 'A deposed site keeps its members',
+    scenario: ['simulation/standby/members.test.ts', 'stays off is no voter after a promotion and a rejoin'],
+    fails: /10\.0\.1\.3/,
+    off: [[DECIDE, '!overrides(members, kept)', 'true']],
+  },
   ofReturns('A greeting does not break up a founding', /the founder/, [RETURNING, '!isFounder', 'true']),
   ofReturns('A standby that is gone bars no founding', /the founding/, [RETURNING, '!acceptsLoss', 'true']),
   ofReturns('A founder forgets the record of its predecessor', /the founder/, [

@@ -198,3 +198,19 @@ test('a primary whose state file is damaged waits for a voter, and takes its ent
   expect(it.ask(a, 'SET k w')).toBe('+OK')
   expect(a.node.deployment.record.members[0], 'its entry').toEqual(entryOf(a))
 })
+
+test('a reinstalled server whose file is older than the switch to no leaves quorum writes off', () => {
+  const it = Recorded.founded()
+  const [a, b, c] = it.servers
+  it.demand(a, 'CONFIG SET quorum-writes no')
+  it.world.run(2000)
+  it.restartEmpty(b)
+  it.restart(b)
+  it.world.run(2000)
+  it.demand(a, `FAILOVER TO ${b.host} 6379`)
+  it.world.run(1000)
+  it.demand(c, `REPLICAOF ${b.host} 6379`)
+  it.world.run(5000)
+  expect(it.ask(b, 'ROLE')).toContain('master')
+  expect(it.servers.map(({ node }) => node.quorum.state)).toEqual(['off', 'off', 'off'])
+})
