@@ -6,6 +6,7 @@ import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { clientState } from '../../shared/client/client.ts'
 import type { Server } from '../engine/server.ts'
+import { digestOf } from './in-force.ts'
 
 /** With `masteruser holdfast-node` that user exists, also if no file declares it. */
 export function provideNodeUser({ host: { users }, store }: Server): void {
@@ -14,14 +15,48 @@ export function provideNodeUser({ host: { users }, store }: Server): void {
     users.set(NODE_USER, ['on', `>${password}`, '~*', '&*', '+@all'])
 }
 
-/** A line that a rewrite has left cannot be told from one that a person has written, so it stays in force. */
-export function warnOfFormerSecret({ host: { users }, logger, store }: Server): void {
-  const hashes = store.text('masteruser') === NODE_USER ? (users.get(NODE_USER)?.hashes() ?? []) : []
-  if (hashes.length === 0 || hashes.includes(hashOf(latin1Bytes(store.text('masterauth'))))) return
-  logger.warning(
-    `Shared config: the line 'user ${NODE_USER}' in this server's files keeps a password other than ` +
-      'masterauth valid. If no node uses that one any more, remove the line and restart.',
-  )
+/** The nodes' user as a file has it. If none of its passwords is `masterauth`, an edit has replaced them. */
+export function withoutFormerSecret({ host: { users }, store }: Server, user: User): User {
+  const password = store.text('masteruser') === NODE_USER ? store.text('masterauth') : ''
+  if (password === '' || user.hashes().length === 0 || user.admits(latin1Bytes(password))) return user
+  return users.draft(NODE_USER, ['resetpass', `>${password}`], user) as User
+}
+
+/**
+ * CONFIG REWRITE cannot change a command line or an included file. So a server remembers which secret a
+ * command has replaced by which, and goes by its main file if the next start finds just that pair.
+ */
+export class ReplacedSecret {
+  /** A digest of both, for the state file. */
+  pair: string | undefined
+  private given = ''
+  private readonly server: Server
+
+  constructor(server: Server) {
+    this.server = server
+  }
+
+  /** At the start. */
+  load(pair: string | undefined): void {
+    const { logger, store } = this.server
+    const [inFile] = store.overridden('masterauth') ?? []
+    this.given = store.text('masterauth')
+    if (inFile === undefined || pair !== this.pairWith(inFile)) return
+    this.pair = pair
+    store.put('masterauth', [inFile])
+    logger.notice(
+      'Shared config: the masterauth from outside the main file has been replaced, and is ignored.',
+    )
+  }
+
+  changed(): void {
+    const { store } = this.server
+    if (store.givenElsewhere('masterauth')) this.pair = this.pairWith(store.text('masterauth'))
+  }
+
+  private pairWith(secret: string): string {
+    return digestOf(JSON.stringify([this.given, secret]))
+  }
 }
 
 /**

@@ -26,6 +26,7 @@ import {
 } from './entry.ts'
 import { enforceSetting, enforceUsers, valuesInForce, warnOf } from './in-force.ts'
 import { Ledger } from './ledger.ts'
+import { ReplacedSecret } from './node-login.ts'
 import { OwnFiles } from './own-files.ts'
 import { isPasswordEdit, withPasswords } from './password-edit.ts'
 import { StateFile } from './state-file.ts'
@@ -39,6 +40,7 @@ export class SharedState {
   readonly own: OwnFiles
   /** Each user before its last change, which shows that a command has had its effect already. */
   readonly formerUsers = new Map<string, User | undefined>()
+  private readonly secret: ReplacedSecret
   private readonly server: Server
   private readonly local: Local
   private readonly scripting: Scripting
@@ -66,12 +68,18 @@ export class SharedState {
       entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
       edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
       ...this.own.saved(),
+      replacedSecret: this.secret.pair,
       ...(this.isSuperseded && { superseded: true }),
     }))
     this.own = new OwnFiles(server)
+    this.secret = new ReplacedSecret(server)
     for (const kind of SHARED_KINDS)
       server.metadata.listen(kind, (names, isWhole) => this.heard(kind, names, isWhole))
     server.store.onChange('dir', () => this.save())
+    server.store.onChange('masterauth', () => {
+      this.secret.changed()
+      this.isUnsaved ||= this.secret.pair !== undefined
+    })
   }
 
   private get isReplica(): boolean {
@@ -88,6 +96,7 @@ export class SharedState {
     if (typeof saved === 'string') return saved
     if (saved === null && server.store.bool('shared-config-same-files')) this.blankSince = this.now()
     this.isSuperseded = saved?.superseded === true
+    this.secret.load(saved?.replacedSecret)
     for (const entry of saved?.entries ?? []) ledger.merge(entry)
     for (const edit of saved?.edits ?? []) edits.merge(edit)
     for (const edit of this.own.read(saved)) this.noteEdit(edit, this.nextTime(edit))

@@ -26,7 +26,7 @@ import type { Scripting } from '../scripting/scripting.ts'
 import { type Change, type Pairs, resolve, valueIn } from './change.ts'
 import { type Entry, type Fact, FLUSH } from './entry.ts'
 import { enforceUsers, valueOfUser } from './in-force.ts'
-import { admitsAsNode, lockOut, provideNodeUser, warnOfFormerSecret } from './node-login.ts'
+import { admitsAsNode, lockOut, provideNodeUser, withoutFormerSecret } from './node-login.ts'
 import { codecOf, type Verb } from './protocol.ts'
 import { SharedState } from './shared-state.ts'
 
@@ -66,9 +66,12 @@ export class Sharing implements SharedUsers {
     const { store } = this.server
     if (store.text('masteruser') === NODE_USER && store.text('masterauth') === '')
       return `'masteruser ${NODE_USER}' needs a masterauth, which is the same on all servers.`
-    provideNodeUser(this.server)
-    warnOfFormerSecret(this.server)
-    return this.state.load()
+    const refusal = this.state.load()
+    const { users } = this.server.host
+    const user = users.get(NODE_USER)
+    if (user === undefined) provideNodeUser(this.server)
+    else users.restore(new Map(users.snapshot()).set(NODE_USER, withoutFormerSecret(this.server, user)))
+    return refusal
   }
 
   cron(): void {
@@ -147,7 +150,7 @@ export class Sharing implements SharedUsers {
       this.make({ does: 'users', pairs }, failure => {
         if (failure !== null) return done(failure)
         taken()
-        done(nodeUser ? this.putNodeUser(nodeUser) : null)
+        done(nodeUser ? this.putNodeUser(withoutFormerSecret(this.server, nodeUser)) : null)
       }),
     )
   }

@@ -19,6 +19,8 @@ export interface SavedState {
   readonly allChannels?: boolean
   /** The entries are from before a full sync, which may have undone them. */
   readonly superseded?: boolean
+  /** See `ReplacedSecret`. */
+  readonly replacedSecret?: string | undefined
 }
 
 /** Among a user's unedited values: the passwords in the files count as edited, whatever they are. */

@@ -41,6 +41,8 @@ export class Slot {
   given = false
   /** See `ConfigLine.isElsewhere`; of its last line. */
   givenElsewhere = false
+  /** The value in the main file, if such a line overrides it. */
+  overridden: Args | null = null
   readonly putters: Putter[] = []
   readonly preparations: Preparation[] = []
   readonly appliers: Applier[] = []

@@ -108,6 +108,11 @@ export class ConfigStore {
     return this.#slot(name).givenElsewhere
   }
 
+  /** What the main file said at the start, if such a place overrides it. */
+  overridden(name: string): Args | null {
+    return this.#slot(name).overridden
+  }
+
   has(name: string): boolean {
     return this.#byName.has(lowerCase(name))
   }
@@ -241,6 +246,8 @@ export class ConfigStore {
     const value = kind.parse(parts, slot.value, !seen.has(slot))
     if (value instanceof Refusal) return value.reason
     seen.add(slot)
+    if (!line.isElsewhere) slot.overridden = null
+    else if (slot.given && !slot.givenElsewhere) slot.overridden = slot.value
     slot.given = true
     slot.givenElsewhere = line.isElsewhere === true
     slot.put(value)

@@ -44,7 +44,9 @@ function answer({ client, node, reply, server }: NodeContext, verb: Verb, body: 
   if (verb === 'COMPARE') return send(differencesFrom(server, body as Digests))
   if (verb === 'ELSEWHERE') {
     const name = directiveName(body as string)
-    return send(name !== '' && server.store.givenElsewhere(name))
+    // With `shared-config`, a server sees to that directive itself (`ReplacedSecret`).
+    const isSafe = name === 'masterauth' && node.sharing !== null
+    return send(name !== '' && !isSafe && server.store.givenElsewhere(name))
   }
   const sharing = node.sharing!
   const { ledger } = sharing.state

@@ -98,19 +98,6 @@ describe('passwords', () => {
       expect(ask(a, line)).toContain('would lock them out')
   })
 
-  test('a server warns if a rewritten file keeps the secret from before an edit of masterauth', () => {
-    const { world, b, ask } = scene()
-    const warns = edit => {
-      restart(world, b, edit)
-      return b.log.join().includes('a password other than masterauth')
-    }
-    ask(b, 'CONFIG REWRITE')
-    expect(warns(config => config)).toBe(false)
-    expect(warns(config => config.replace('inner', 'fresh'))).toBe(true)
-    expect(warns(config => config.replace(/^user holdfast-node.*/m, ''))).toBe(false)
-    expect(ask(b)).toMatch(/^-WRONGPASS/)
-  })
-
   test('without that user, a change that would lock the servers out is refused', () => {
     const { trio, a } = scene('', 'shared-config yes')
     for (const line of ['CONFIG SET requirepass x', 'ACL SETUSER default -@dangerous'])
