@@ -142,6 +142,22 @@ export class Catalog {
     return name
   }
 
+  /** Null if there is no such index. One whose definition cannot be read may cover any key. */
+  prefixesOf(nameOrAlias: string): readonly string[] | null {
+    if (this.indexes.resolve(nameOrAlias) === undefined) return null
+    try {
+      return this.indexes.get(nameOrAlias).definition.prefixes
+    } catch (error) {
+      if (error instanceof SearchError) return ['']
+      throw error
+    }
+  }
+
+  /** `words` follow the name in FT.CREATE. */
+  prefixesIn(words: string[]): readonly string[] {
+    return parseDefinition([words]).prefixes
+  }
+
   /** What Redis has accepted is stored even if we cannot build it: the keys that follow it matter more. */
   private define(name: string, parts: Parts): void {
     if (!isReplayed(this.server)) parseDefinition(parts)

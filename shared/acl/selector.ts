@@ -29,13 +29,15 @@ export interface Denial {
   readonly at: number
 }
 
-/** Commands whose arguments from 1 on are channels: how many, and whether they are patterns. */
-const CHANNELS: Readonly<Record<string, { readonly most: number; readonly patterns: boolean }>> = {
-  publish: { most: 1, patterns: false },
-  spublish: { most: 1, patterns: false },
-  subscribe: { most: Number.POSITIVE_INFINITY, patterns: false },
-  ssubscribe: { most: Number.POSITIVE_INFINITY, patterns: false },
-  psubscribe: { most: Number.POSITIVE_INFINITY, patterns: true },
+/** Commands whose arguments are channels: the first and the last of them, and whether they are patterns. */
+const CHANNELS: Readonly<Record<string, { first: number; last: number; patterns: boolean }>> = {
+  publish: { first: 1, last: 1, patterns: false },
+  spublish: { first: 1, last: 1, patterns: false },
+  subscribe: { first: 1, last: Infinity, patterns: false },
+  ssubscribe: { first: 1, last: Infinity, patterns: false },
+  psubscribe: { first: 1, last: Infinity, patterns: true },
+  'pubsub|numsub': { first: 2, last: Infinity, patterns: false },
+  'pubsub|shardnumsub': { first: 2, last: Infinity, patterns: false },
 }
 
 export class Selector {
@@ -159,8 +161,8 @@ export class Selector {
     }
     const channels = this.allChannels ? undefined : CHANNELS[entry.name]
     if (channels === undefined) return null
-    const end = Math.min(args.argc, 1 + channels.most)
-    for (let at = 1; at < end; at++) {
+    const end = Math.min(args.argc, channels.last + 1)
+    for (let at = channels.first; at < end; at++) {
       if (!allowsChannel(this.channels, args.text(at), channels.patterns)) return { reason: 'channel', at }
     }
     return null
@@ -176,6 +178,31 @@ export class Selector {
 
   allowsKeyTo(key: Uint8Array, to: 'read' | 'write'): boolean {
     return this.allKeys || this.allowsKey(key, 0, key.length, to === 'read' ? READ : WRITE)
+  }
+
+  /**
+   * Whether one pattern allows every key that begins with `prefix`: it fits the prefix, and ends in a star.
+   */
+  allowsAllKeysWith(prefix: string, to: 'read' | 'write'): boolean {
+    const wanted = to === 'read' ? READ : WRITE
+    // The longer text tells a final star from one that is escaped, or inside brackets.
+    const texts = [latin1Bytes(prefix), latin1Bytes(`${prefix}\0\0`)]
+    const covers = ({ access, glob, text }: KeyPattern): boolean =>
+      (access & wanted) !== 0 &&
+      (text === '*' || (text.endsWith('*') && texts.every(each => matches(glob, each))))
+    return this.allKeys || this.keys.some(covers)
+  }
+
+  /**
+   * False only if no key that begins with `prefix` may be read. It looks at a pattern up to its first
+   * wildcard.
+   */
+  mayReadKeysWith(prefix: string): boolean {
+    const overlaps = ({ access, text }: KeyPattern): boolean => {
+      const head = /^[^*?[\\]*/.exec(text)![0]
+      return (access & READ) !== 0 && (head.startsWith(prefix) || (head !== text && prefix.startsWith(head)))
+    }
+    return this.allKeys || this.keys.some(overlaps)
   }
 
   /** Whether every key may be read, whatever its name. */

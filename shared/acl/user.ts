@@ -156,12 +156,15 @@ export class User {
     return this.selectors.some(({ commands }) => commands.allowsNamed(name))
   }
 
+  /** Those that allow a request in database `db`. */
+  selectorsFor(entry: CommandEntry, args: Args, db: number): Selector[] {
+    const databases = this.defaults.databases()
+    return this.selectors.filter(selector => selector.check(entry, args, db, databases) === null)
+  }
+
   /** Whether the user may run a request that reads keys it does not name (SORT's BY and GET). */
   readsAllKeys(entry: CommandEntry, args: Args, db: number): boolean {
-    const databases = this.defaults.databases()
-    return this.selectors.some(
-      selector => selector.readsAllKeys() && selector.check(entry, args, db, databases) === null,
-    )
+    return this.selectorsFor(entry, args, db).some(selector => selector.readsAllKeys())
   }
 
   /** Tests the keys that a request finds for itself in database `db`. Null if it may use them all. */
@@ -171,8 +174,7 @@ export class User {
     db: number,
     to: 'read' | 'write',
   ): ((key: Uint8Array) => boolean) | null {
-    const databases = this.defaults.databases()
-    const selectors = this.selectors.filter(selector => selector.check(entry, args, db, databases) === null)
+    const selectors = this.selectorsFor(entry, args, db)
     if (to === 'read' && selectors.some(selector => selector.readsAllKeys())) return null
     return key => selectors.some(selector => selector.allowsKeyTo(key, to))
   }

@@ -82,6 +82,8 @@ class KeyRule {
     if (begin === NONE) return true
     const first = begin + this.firstAt
     const last = this.countAt === NONE ? this.endOfRange(args, first) : this.endOfList(args, begin)
+    // An open range after other keys may be empty, as the sources of PFMERGE are.
+    if (this.last < 0 && this.keyword === null && last === first - 1 && found.count > 0) return true
     if (first < 1 || last < first || last >= args.argc) return false
     for (let at = first; at <= last; at += this.step) found.add(at, this.use)
     return true

@@ -5,6 +5,7 @@ import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { WITHHELD } from '../../engine/damage.ts'
+import { visibleRecords } from '../keys/keys.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const getkeysinslot = command<ServerContext>({
@@ -27,7 +28,11 @@ export const getkeysinslot = command<ServerContext>({
     if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
     server.confirmation.commit.showsAll(ctx.client)
     const { slots, records } = server.keyspace
-    const refs = slots.recordsOf(Number(slot), Number(count))
+    const isVisible = visibleRecords(ctx)
+    const refs =
+      isVisible === null
+        ? slots.recordsOf(Number(slot), Number(count))
+        : slots.recordsOf(Number(slot), Infinity).filter(isVisible).slice(0, Number(count))
     reply.array(refs.length)
     for (const ref of refs) {
       records.load(ref)

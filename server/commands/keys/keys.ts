@@ -1,5 +1,6 @@
 /** KEYS: returns all keys that match, in two passes, so that only their references are collected. */
 
+import { visibleKeys } from '../../../shared/acl/reach.ts'
 import { globAll } from '../../../shared/bytes/glob.ts'
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -38,8 +39,24 @@ export const keys = command<ServerContext>({
   },
 })
 
-export function replyKeys({ db: { records }, reply, server }: ServerContext, found: Places): void {
+/** Tests whether the client may learn the name of a record. Null for all. */
+export function visibleRecords(ctx: ServerContext): ((ref: number) => boolean) | null {
+  const isVisible = visibleKeys(ctx)
+  const { records } = ctx.db
+  if (isVisible === null) return null
+  return ref => {
+    records.load(ref)
+    return isVisible(records.bytes.subarray(records.keyAt, records.keyAt + records.keyLength))
+  }
+}
+
+/** Leaves out the keys of other users. */
+export function replyKeys(ctx: ServerContext, found: Places): void {
+  const { db, reply, server } = ctx
+  const { records } = db
   const { arena } = server.keyspace
+  const isVisible = visibleRecords(ctx)
+  if (isVisible !== null) found.keep(isVisible)
   reply.array(found.count)
   for (let i = 0; i < found.count; i++) {
     records.load(found.fetch(arena, i))

@@ -18,6 +18,12 @@ export class Places {
     this.items[this.count++] = place
   }
 
+  keep(test: (place: number) => boolean): void {
+    const { count, items } = this
+    this.count = 0
+    for (let i = 0; i < count; i++) if (test(items[i]!)) items[this.count++] = items[i]!
+  }
+
   /** The i-th reference, for a loop over all: now and then it prefetches the next blocks. */
   fetch(arena: Arena, i: number): number {
     if (i % AHEAD === 0) prefetchBlocks(arena, this.items, i, Math.min(i + AHEAD, this.count))

@@ -9,6 +9,7 @@ import { textsOf } from '../../search/words.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
 import { setFields } from '../hash/set-fields.ts'
+import { checkChange } from './rights.ts'
 import { searchCommand } from './search-command.ts'
 
 function secondKey(...flags: Parameters<typeof oneKey>): KeySpec[] {
@@ -39,6 +40,7 @@ const add = searchCommand({
     const addition = code.additionOf(index, args, ref !== 0)
     if (addition === null) return ctx.reply.status('NOADD')
     if (addition.options.size > 0) {
+      checkChange(ctx, args, index.name)
       const { clusterSearch } = ctx.node
       const amend = (): void => catalog.amend(index.name, addition.options)
       if (clusterSearch === null || isReplayed(ctx.server)) amend()

@@ -22,6 +22,7 @@ import { ftInfo } from './info.ts'
 import { ftList } from './list.ts'
 import { ftProfile } from './profile.ts'
 import { replicatedForms } from './replicated.ts'
+import { withRights } from './rights.ts'
 import { ftSearch } from './search.ts'
 import { ftSpellcheck } from './spellcheck.ts'
 import { ftSugadd } from './sugadd.ts'
@@ -63,4 +64,4 @@ export const searchCommands = [
   ftTagvals,
   ...documentCommands,
   ...replicatedForms,
-].map(inCluster)
+].map(command => withRights(inCluster(command)))

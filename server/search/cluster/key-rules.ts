@@ -1,5 +1,5 @@
 /** A caller's key patterns travel with its request, because users may differ from node to node. */
-import { clientState } from '../../../shared/client/client.ts'
+import { selectorsOf } from '../../../shared/acl/reach.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Server } from '../../engine/server.ts'
@@ -7,13 +7,9 @@ import { SearchError } from '../error.ts'
 import type { KeyRules } from './protocol.ts'
 
 /** Of the selectors that allow the running request. */
-export function keyRulesOf({ client, server }: ServerContext, args: Args): KeyRules {
-  if (!client.has(clientState.limited)) return null
-  const { length } = server.keyspace.databases
-  const rules = (server.host.users.get(client.user)?.selectors ?? [])
-    .filter(selector => selector.check(client.lastCommand!, args, 0, length) === null)
-    .map(selector => selector.describeKeys(true))
-  return rules.includes('~*') ? null : rules
+export function keyRulesOf(ctx: ServerContext, args: Args): KeyRules {
+  const rules = selectorsOf(ctx, args, 0)?.map(selector => selector.describeKeys(true))
+  return rules === undefined || rules.includes('~*') ? null : rules
 }
 
 /** Null for all keys. */

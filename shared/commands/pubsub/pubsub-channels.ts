@@ -16,6 +16,6 @@ export const pubsubChannels = command<CommandContext>({
   route: 'first',
   run(ctx, args) {
     if (args.argc > 3) ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
-    else replyChannels(ctx.reply, ctx.pubsub.channelNames().keys(), args.argc === 3 ? args.view(2) : null)
+    else replyChannels(ctx, ctx.pubsub.channelNames().keys(), args.argc === 3 ? args.view(2) : null)
   },
 })

@@ -16,7 +16,6 @@ export const pubsubShardchannels = command<CommandContext>({
   route: 'shards:concat',
   run(ctx, args) {
     if (args.argc > 3) ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
-    else
-      replyChannels(ctx.reply, ctx.pubsub.shardChannelNames().keys(), args.argc === 3 ? args.view(2) : null)
+    else replyChannels(ctx, ctx.pubsub.shardChannelNames().keys(), args.argc === 3 ? args.view(2) : null)
   },
 })

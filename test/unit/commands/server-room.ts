@@ -5,6 +5,7 @@
  */
 
 import { Routing } from '../../../server/cluster/routing/routing.ts'
+import { allCommands } from '../../../server/commands/all.ts'
 import { connectionCommands } from '../../../server/commands/connection/index.ts'
 import { hashCommands } from '../../../server/commands/hash/index.ts'
 import { keysCommands } from '../../../server/commands/keys/index.ts'
@@ -62,13 +63,13 @@ export class ServerRoom {
   private readAt = 0
   private seed = 1
 
-  /** `more` are additional commands that the test defines; without `files` it has no disk. */
+  /** `more` are additional commands, or null for the whole table; without `files` it has no disk. */
   constructor(
     options: Record<string, string> = {},
-    more: readonly Command<NodeContext>[] = [],
+    more: readonly Command<NodeContext>[] | null = [],
     files?: Files,
   ) {
-    const commands = [
+    const families = [
       ...sharedCommands,
       ...connectionCommands,
       ...transactionCommands,
@@ -79,8 +80,8 @@ export class ServerRoom {
       ...setCommands,
       ...sortedSetCommands,
       ...streamCommands,
-      ...more,
     ]
+    const commands = more === null ? allCommands : [...families, ...more]
     const config = defaultConfig(commands)
     for (const [name, value] of Object.entries(options)) {
       if (name === 'cluster-enabled') config.store.put(name, [value])

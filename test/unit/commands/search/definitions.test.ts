@@ -182,9 +182,9 @@ test('a user learns only of the keys that its patterns let it read', () => {
   expect(objectOf(ask('FT.INFO i')).num_docs).toBe(1)
   expect(String(ask('FT.INFO i'))).not.toMatch(/secret|bad/)
   expect([ask('FT.DROPINDEX i DD'), room.found('*')]).toEqual([
-    '-NOPERM No permissions to access a key',
+    '-NOPERM To change the index `i` takes the right to read and write all keys with its prefixes',
     'a:1 a:2',
   ])
   ask('AUTH elsewhere any')
-  expect([ask('SELECT 1'), ask('FT.SEARCH i *')]).toEqual(['OK', [0]])
+  expect([ask('SELECT 1'), ask('FT.SEARCH i *')]).toEqual(['OK', expect.stringMatching(/^-NOPERM To query/)])
 })
