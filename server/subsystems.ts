@@ -14,6 +14,7 @@ import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
 import type { Health } from './health/health.ts'
+import type { SharedLibraries } from './libraries/shared-libraries.ts'
 import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
 import type { ReadHints } from './peers/read-hints.ts'
@@ -108,6 +109,7 @@ export interface Subsystems {
   readonly search: Search
   /** Null outside a cluster. */
   readonly clusterSearch: ClusterSearch | null
+  readonly libraries: SharedLibraries | null
   /** The regular expressions of ARGREP. */
   readonly expressions: Expressions
   /** Null without `shared-config`. */

@@ -1,4 +1,5 @@
 /** Makes a cluster of blank nodes, and adds nodes to one. */
+
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import { clusterOf } from '../deployment/cluster.ts'
@@ -8,11 +9,11 @@ import { refuseLockedOut } from '../members/checks.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { keyCount, parseRows } from '../tools/connect/fields.ts'
-import { attempt } from '../tools/failure.ts'
+import { keyCount } from '../tools/connect/fields.ts'
 import { count } from '../tools/output.ts'
 import { mindEquipment } from './equipment.ts'
 import { busyIf, inside, nodeAt, servingCluster, untilCluster, untilNone } from './job.ts'
+import { copyFunctions } from './libraries.ts'
 import {
   dissentersOnMembers,
   findNode,
@@ -263,15 +264,6 @@ function refuseOutsider(node: ClusterNode, cluster: Cluster, companions: readonl
   refuseStranger(node, [...cluster.nodes, ...companions])
   refuseKeys(node)
   if (node.line.slots.length > 0) throw new Mistake(`${node.where} has slots, so it is a cluster of its own.`)
-}
-
-/** As source code, because not every maker reads the others' FUNCTION DUMP. */
-export async function copyFunctions(op: Operation, from: ClusterNode, to: ClusterNode): Promise<void> {
-  const reply = await attempt(op.ask(from, 'FUNCTION', 'LIST', 'WITHCODE'))
-  if (reply instanceof Mistake && !/unknown command/.test(reply.message)) throw reply
-  for (const { library_code = '' } of parseRows(reply)) {
-    await op.ask(to, 'FUNCTION', 'LOAD', 'REPLACE', library_code)
-  }
 }
 
 /** Gossip would introduce them too, but takes seconds. */

@@ -1,6 +1,7 @@
 /**
  * The verdict on a deployment. It is that of the pages (`shared/health`), and what only a tool can add: users
- * and settings that differ between servers, shards without backups, and proxies that hang.
+ * and settings that differ between servers, shards without backups or with other libraries, and proxies that
+ * hang.
  */
 import { withoutBystanders } from '../../shared/health/bystanders.ts'
 import { clusterRoster } from '../../shared/health/cluster.ts'
@@ -11,6 +12,7 @@ import { ownServers } from '../../shared/health/site.ts'
 import type { Problem, Verdict } from '../../shared/health/verdict.ts'
 import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import { backupProblems } from '../cluster/equipment.ts'
+import { libraryProblems } from '../cluster/libraries.ts'
 import { verdictOn } from '../cluster/problems.ts'
 import { shardRow } from '../cluster/report.ts'
 import { driftProblems } from '../tools/settings/holdings.ts'
@@ -39,7 +41,7 @@ export async function judge(
       ...outlookOf(clusterRoster(shards, proxies)),
     }
     const drift = await driftProblems(serversOf(deployment), connections)
-    return joined(verdict, [...backupProblems(deployment), ...drift])
+    return joined(verdict, [...backupProblems(deployment), ...libraryProblems(deployment), ...drift])
   }
   if (deployment.watch === null) throw deployment.sentinels[0]!.answer
   const seen = await withProxiesTried(withoutBystanders(deployment.watch), connections.target)

@@ -2,8 +2,8 @@
 import type { Local } from '../peers/local.ts'
 
 /** What `work` logs is one transaction, and the running command's reply waits for its confirmation. */
-export function logTogether<Result>({ server, replication }: Local, work: () => Result): Result {
-  const { propagation } = replication.wiring.engine
+export function logTogether<Result>({ replication }: Pick<Local, 'replication'>, work: () => Result): Result {
+  const { propagation, server } = replication.wiring.engine
   const { clients, replicationLog } = server
   const wraps = !propagation.inTransaction
   if (wraps) propagation.begin()

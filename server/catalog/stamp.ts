@@ -10,6 +10,9 @@ export const DIGITS = 12
 const LINK_DIGITS = 4
 const LAST_MS = 16 ** DIGITS - 1
 
+/** A deletion is remembered for so long. A shard that was away for longer brings back what was deleted. */
+export const DROP_MS: number = 30 * 86_400_000
+
 /** What another server may send. It leaves room for later stamps. */
 export const stamp: Schema = matching(/^[0-7][0-9a-f]{23}$/)
 

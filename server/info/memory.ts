@@ -71,6 +71,7 @@ export const MEMORY: readonly InfoField<Subject>[] = [
   ),
   field('number_of_functions', s => s.scripts.functions),
   field('number_of_libraries', s => s.scripts.libraries),
+  field('libraries_digest', s => s.scripts.librariesDigest),
   field('used_memory_vm_functions', s => s.scripts.functionVmBytes),
   ...size<Subject>('used_memory_vm_total', s => s.scripts.scriptVmBytes + s.scripts.functionVmBytes),
   field('used_memory_functions', s => s.scripts.functionBytes),

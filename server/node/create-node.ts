@@ -225,6 +225,10 @@ export function createNode(
   const cluster = clusterMode?.cluster ?? null
   const clusterSearch = cluster && new ClusterSearch(local, cluster, search)
   if (clusterSearch !== null) cron.listeners.push(() => clusterSearch.cron())
+  const SharedLibraries = clusterCode?.SharedLibraries
+  const libraries =
+    cluster && SharedLibraries ? new SharedLibraries(local, cluster, scripting.functions) : null
+  if (libraries !== null) cron.listeners.push(() => libraries.cron())
   const backups = ports.backupStore
     ? new backupCode!.Backups({ ...clusterParts, cluster }, ports, ports.backupStore)
     : null
@@ -282,6 +286,7 @@ export function createNode(
     patterns,
     search,
     clusterSearch,
+    libraries,
     expressions: new Expressions(ports.loadRe2, ports.lazyCode.posix),
     ...createSharing({ local, scripting, cluster, files }, cron, configFile, sharingCode),
     migrations,
@@ -300,6 +305,7 @@ export function createNode(
   gates.ownDemands = (entry, args) =>
     (isSharing ? demandsOfChange(server, entry, args) : undefined) ??
     clusterSearch?.demandsOf(entry, args) ??
+    libraries?.demandsOf(entry, args) ??
     demandsOfRequest(entry, args, scripting.cache, scripting.functions)
   applyConfig({ engine, gates, upkeep, cron, files })
 

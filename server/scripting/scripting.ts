@@ -42,6 +42,7 @@ export interface ScriptingUsage {
   readonly libraries: number
   readonly functions: number
   readonly functionBytes: number
+  readonly librariesDigest: string
   readonly functionVmBytes: number
 }
 
@@ -165,6 +166,7 @@ export class Scripting {
       libraries: functions.libraries.size,
       functions: functions.count,
       functionBytes: functions.bytes,
+      librariesDigest: functions.digest,
       functionVmBytes: functions.interpreter?.used ?? 0,
     }
   }

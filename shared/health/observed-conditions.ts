@@ -169,6 +169,10 @@ export const OF_A_DEPLOYMENT = {
     '"holdfast config set" makes them alike.',
     'HoldfastConfigDiffers',
   ),
+  'libraries-differ': warning(
+    'The shards have different function libraries',
+    'FUNCTION LOAD REPLACE with the right code makes them alike.',
+  ),
   'backup-differs': warning(
     'A replica has another backup-to',
     'Set the same backup-to on all servers.',

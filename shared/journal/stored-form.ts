@@ -7,6 +7,7 @@ import type { Code } from '../health/conditions.ts'
 import type { JournalEntry } from './entry.ts'
 
 export const LATER_CODES: readonly Code[] = [
+  'libraries-differ',
   'proxy-full',
   'proxy-near-limit',
   'proxy-outdated',

@@ -41,7 +41,7 @@ const floors: Record<string, string[][]> = {
     ['quorum'],
     ['verify'],
     ['catalog'],
-    ['deployment', 'shared-config'],
+    ['deployment', 'libraries', 'shared-config'],
     ['search'],
     ['backup', 'site'],
     ['health'],

@@ -2,6 +2,7 @@
 
 import type { KnownSentinel } from '../../../server/replication/known-sentinels.ts'
 import { failOver } from '../../cluster/failover.ts'
+import { libraryProblems } from '../../cluster/libraries.ts'
 import { shardOf } from '../../cluster/nodes.ts'
 import type { Connections } from '../../deployment/connections.ts'
 import {
@@ -30,9 +31,22 @@ export interface Group {
   handOver(to: string): Promise<void>
 }
 
-export async function findGroups(connections: Connections): Promise<Group[]> {
+export interface Found {
+  readonly groups: readonly Group[]
+  /** Sentences about what should be the same in all groups, and is not. */
+  readonly differences: readonly string[]
+}
+
+export async function findGroups(connections: Connections): Promise<Found> {
   const found = await survey(connections)
-  if (found.isCluster) return shardGroups(connections, found)
+  if (!found.isCluster) return { groups: [await siteGroup(connections, found)], differences: [] }
+  return {
+    groups: shardGroups(connections, found),
+    differences: libraryProblems(found).map(({ message }) => message),
+  }
+}
+
+async function siteGroup(connections: Connections, found: Site): Promise<Group> {
   expectOwnPrimary(found.watch?.newest.primary['site-role'] ?? found.role ?? undefined, 'A comparison')
   const { watch } = found.watch === null ? await withSentinels(connections, found) : found
   const { target } = connections
@@ -51,7 +65,7 @@ export async function findGroups(connections: Connections): Promise<Group[]> {
     if (servers.length === 0) throw new Mistake('No sentinel answers.')
     return servers
   }
-  return [{ name: watch?.name ?? found.servers[0]!.where, target, look, handOver }]
+  return { name: watch?.name ?? found.servers[0]!.where, target, look, handOver }
 }
 
 /** With the sentinels that its primary has heard of, if they answer and lead to the same process. */

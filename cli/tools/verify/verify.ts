@@ -33,17 +33,19 @@ export function verify(argument: string | undefined, flags: VerifyFlags): Promis
 async function verifyAll(connections: Connections, flags: VerifyFlags): Promise<number> {
   const found = await attempt(findGroups(connections))
   if (found instanceof Mistake) {
-    if (flags.json) printJson({ ok: false, error: spelled(found.message), groups: [] })
+    if (flags.json) printJson({ ok: false, error: spelled(found.message), groups: [], differences: [] })
     throw found
   }
   const groups: Verified[] = []
-  for (const group of found) {
+  for (const group of found.groups) {
     groups.push(await new Verification(group, 1000 * flags.wait).run(flags.repair === true))
     if (!flags.json) print(...describe(groups.at(-1)!))
   }
-  const ok = groups.every(({ result }) => result === 'equal')
-  if (flags.json) printJson({ ok, error: null, groups })
-  if (groups.some(({ result }) => result === 'different')) return exitCodes.problems
+  const { differences } = found
+  const ok = differences.length === 0 && groups.every(({ result }) => result === 'equal')
+  if (flags.json) printJson({ ok, error: null, groups, differences })
+  else if (differences.length > 0) print(...differences)
+  if (differences.length > 0 || groups.some(({ result }) => result === 'different')) return exitCodes.problems
   return ok ? exitCodes.ok : exitCodes.failed
 }
 

@@ -71,7 +71,7 @@ export const replconf = command<NodeContext>({
       }
       if (args.argc === 3 && (answerShared(ctx, args) || answerSearch(ctx, args) || answerRestore(ctx, args)))
         return
-      if (answerVerify(ctx, args)) return
+      if (ctx.node.libraries?.answer(ctx, args) || answerVerify(ctx, args)) return
       const wrong = announce(ctx, args, i)
       if (wrong !== null) {
         ctx.reply.error(wrong)

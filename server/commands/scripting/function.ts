@@ -1,17 +1,18 @@
 /** FUNCTION: manages libraries of functions. */
 
 import { matchGlob } from '../../../shared/bytes/glob.ts'
-import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand, subcommandSyntax } from '../../../shared/command/help.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { triesLaterVersions } from '../../persistence/file-dialect.ts'
-import { portableLibraries } from '../../rdb/function-payload.ts'
+import { portableLibraries, readLibraries } from '../../rdb/function-payload.ts'
 import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
-import type { Library } from '../../scripting/functions/library.ts'
+import { type Library, readMetadata } from '../../scripting/functions/library.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { changeLibraries } from './change-libraries.ts'
 
 const ALL_SHARDS = ['request_policy:all_shards', 'response_policy:all_succeeded']
 
@@ -34,10 +35,11 @@ const load = command<NodeContext>({
       if (!args.is(i, 'REPLACE')) return reply.error(`ERR Unknown option given: ${args.text(i)}`)
       replace = true
     }
-    const taken = node.scripting.functions.load(args.bytes(args.argc - 1), replace)
-    if ('error' in taken) return reply.error(`ERR ${taken.error}`)
-    ctx.dirty++
-    reply.bulkText(taken.name)
+    const code = args.bytes(args.argc - 1)
+    const head = readMetadata(code)
+    if ('error' in head) return reply.error(`ERR ${head.error}`)
+    const make = (): string | null => node.scripting.functions.load(code, replace)
+    changeLibraries(ctx, args, { codes: [code], make, result: () => head.name })
   },
 })
 
@@ -53,11 +55,9 @@ const remove = command<NodeContext>({
   route: 'shards:same',
   tips: ALL_SHARDS,
   run(ctx, args) {
-    if (!ctx.node.scripting.functions.delete(args.text(2))) {
-      return ctx.reply.error('ERR Library not found')
-    }
-    ctx.dirty++
-    ctx.reply.ok()
+    const name = args.text(2)
+    const make = (): string | null => (ctx.node.scripting.functions.delete(name) ? null : 'Library not found')
+    changeLibraries(ctx, args, { deleted: [name], make })
   },
 })
 
@@ -78,9 +78,11 @@ const flush = command<NodeContext>({
     if (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC')) {
       return reply.error('ERR FUNCTION FLUSH only supports SYNC|ASYNC option')
     }
-    ctx.node.scripting.functions.flush()
-    ctx.dirty++
-    reply.ok()
+    const { functions } = ctx.node.scripting
+    changeLibraries(ctx, args, {
+      deleted: functions.libraries.keys(),
+      make: () => functions.take([], 'flush'),
+    })
   },
 })
 
@@ -226,21 +228,15 @@ const restore = command<NodeContext>({
       return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)
     }
     const { functions } = ctx.node.scripting
-    const wrong = functions.restore(
-      args.buf,
-      args.off[2]!,
-      args.len[2]!,
-      policy,
-      triesLaterVersions(ctx.server),
-    )
-    if (wrong !== null) return reply.error(`ERR ${wrong}`)
-    ctx.dirty++
-    ctx
-      .logAs()
-      ?.args(args, 0, 2)
-      .bytes(portableLibraries(args.view(2)))
-      .args(args, 3)
-    reply.ok()
+    const codes = readLibraries(args.buf, args.off[2]!, args.len[2]!, triesLaterVersions(ctx.server))
+    if (typeof codes === 'string') return reply.error(`ERR ${codes}`)
+    const words = Array.from({ length: args.argc }, (_, at) => args.text(at))
+    changeLibraries(ctx, args, {
+      codes,
+      deleted: policy === 'flush' ? functions.libraries.keys() : [],
+      make: () => functions.take(codes, policy),
+      logged: () => Args.ofList(words.with(2, latin1(portableLibraries(args.view(2))))),
+    })
   },
 })
 

@@ -31,6 +31,8 @@ export type Kind =
   | 'index-synonym'
   | 'dictionary-word'
   | 'index-stamp'
+  | 'library-owner'
+  | 'library-stamp'
 
 export const KINDS: Readonly<Record<Kind, KindRow>> = {
   /** server/cluster/migration/marker.ts */
@@ -68,4 +70,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'dictionary-word': { version: 1, isOfShard: false },
   /** server/search/cluster/register.ts. They would overrule the indexes of the node's next cluster. */
   'index-stamp': { version: 1, isOfShard: true },
+  /** server/scripting/functions/owners.ts */
+  'library-owner': { version: 1, isOfShard: false },
+  /** server/libraries/library-map.ts. They would overrule the libraries of the node's next cluster. */
+  'library-stamp': { version: 1, isOfShard: true },
 }

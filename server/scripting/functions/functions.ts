@@ -4,12 +4,13 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
-import { dumpLibraries, readLibraries } from '../../rdb/function-payload.ts'
+import { dumpLibraries } from '../../rdb/function-payload.ts'
 import type { Lua } from '../lua/lua.ts'
 import type { Registration } from '../lua/redis/host.ts'
 import type { Runner } from '../runner.ts'
 import {
   BAD_FUNCTION_NAME,
+  digestOf,
   isName,
   type Library,
   LibrarySet,
@@ -51,6 +52,12 @@ export class Functions {
     return this.set.bytes
   }
 
+  /** The same on two servers with the same libraries; empty without any. */
+  get digest(): string {
+    const digests = [...this.set.libraries.values()].map(({ digest }) => digest).sort()
+    return digests.length === 0 ? '' : digestOf(Buffer.from(digests.join())).slice(0, 16)
+  }
+
   /** The code of each library, for files and full syncs. */
   codes(): Uint8Array[] {
     return [...this.set.libraries.values()].map(library => library.code)
@@ -61,22 +68,22 @@ export class Functions {
     return this.set.functions.get(lowerCase(name))
   }
 
-  /** FUNCTION LOAD: returns the library's name, or an error text. */
-  load(code: Uint8Array, replace: boolean): { name: string } | { error: string } {
+  /** FUNCTION LOAD: returns an error text, or null. */
+  load(code: Uint8Array, replace: boolean): string | null {
     const library = this.compile(code, replace ? null : this.set)
-    if ('error' in library) return library
+    if ('error' in library) return library.error
     const next = this.set.copy()
     next.delete(library.name)
     const taken = next.taken(library)
     if (taken !== null) {
       this.release(library)
-      return { error: `Function ${taken} already exists` }
+      return `Function ${taken} already exists`
     }
     const old = this.set.libraries.get(library.name)
     next.add(library)
     this.set = next
     if (old !== undefined) this.release(old)
-    return { name: library.name }
+    return null
   }
 
   delete(name: string): boolean {
@@ -94,13 +101,6 @@ export class Functions {
   /** FUNCTION DUMP. */
   dump(): Uint8Array {
     return dumpLibraries(this.codes())
-  }
-
-  /** FUNCTION RESTORE of a payload; returns an error text, or null. Restores everything or nothing. */
-  restore(bytes: Uint8Array, off: number, length: number, policy: Policy, isRelaxed = false): string | null {
-    const codes = readLibraries(bytes, off, length, isRelaxed)
-    if (typeof codes === 'string') return codes
-    return this.take(codes, policy)
   }
 
   /** Adds all of these libraries, or none: then returns an error text. */
@@ -163,7 +163,7 @@ export class Functions {
     const { name, from } = metadata
     if (among?.libraries.has(name)) return { error: `Library '${name}' already exists` }
     this.interpreter ??= this.make()
-    const library: Library = { name, code, functions: new Map() }
+    const library: Library = { name, code, digest: digestOf(code), functions: new Map() }
     const error = this.execute(this.interpreter, library, code.subarray(from))
     if (error === null && library.functions.size > 0) return library
     this.release(library)

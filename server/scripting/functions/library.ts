@@ -1,4 +1,5 @@
 /** A library of functions, and the first line of its code: `#!lua name=mylib`. */
+import { createHash } from 'node:crypto'
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { readFirstLine } from '../flags.ts'
 import type { Runnable } from '../job.ts'
@@ -12,7 +13,13 @@ export interface Library {
   readonly name: string
   /** Includes the first line. */
   readonly code: Uint8Array
+  /** Of the code. */
+  readonly digest: string
   readonly functions: Map<string, ScriptFunction>
+}
+
+export function digestOf(code: Uint8Array): string {
+  return createHash('sha256').update(code).digest('hex')
 }
 
 /** Memory that a library needs besides its code, as far as Lua does not count it, bytes. */

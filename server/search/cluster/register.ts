@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { assert } from '../../../shared/bytes/assert.ts'
 import { logTogether } from '../../catalog/logging.ts'
-import { DIGITS, stampOf, timeOf } from '../../catalog/stamp.ts'
+import { DIGITS, DROP_MS, stampOf, timeOf } from '../../catalog/stamp.ts'
 import { keyOf, StampedMap, type Topic, topicOf } from '../../catalog/stamped-map.ts'
 import type { Topology } from '../../cluster/topology.ts'
 import type { Local } from '../../peers/local.ts'
@@ -14,8 +14,6 @@ import { partsOf, SEARCH_KINDS, store } from '../stored.ts'
 import type { Change } from './protocol.ts'
 
 const UNSTAMPED = '0'.repeat(2 * DIGITS)
-/** A drop is remembered for so long. A shard that was away for longer brings the index back. */
-const DROP_MS = 30 * 86_400_000
 
 function digestOf(text: string): string {
   return createHash('sha1').update(text, 'latin1').digest('hex')

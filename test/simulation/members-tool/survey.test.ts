@@ -200,7 +200,7 @@ test.each([server(5), sentinel(5)])('so does a $kind that goes by such a primary
   it.start(5, 4, '')
   it.world.run(7000)
   expect(hostsOf((await from(it, [seed])).servers)).toEqual(hostsOf([4, 5].map(server)))
-  const compared = await using(it, [seed], async each => (await findGroups(each))[0].look())
+  const compared = await using(it, [seed], async each => (await findGroups(each)).groups[0].look())
   expect(hostsOf(compared)).toEqual(hostsOf([4, 5].map(server)))
 })
 
@@ -215,7 +215,7 @@ test("the login in a server's URL is not that of the sentinels which hand over f
   const it = await Estate.founded('receipt', 1, ['user admin on >secret ~* &* +@all'])
   await it.finish(() =>
     Connections.with(readTarget(`redis://admin:secret@${SERVERS[0]}:6379`, {}, 'sentinel'), async each =>
-      (await findGroups(each))[0].handOver(`${SERVERS[1]}:6379`),
+      (await findGroups(each)).groups[0].handOver(`${SERVERS[1]}:6379`),
     ),
   )
   expect(it.primary()).toBe(2)

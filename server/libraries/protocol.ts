@@ -1,0 +1,27 @@
+/** What the primaries of a cluster ask each other about function libraries. */
+import { listOf, oneOf, orNull, parsed, record, text } from '../../shared/replication/schema.ts'
+import { stamp } from '../catalog/stamp.ts'
+import { versions } from '../catalog/stamped-map.ts'
+import { NodeFlag } from '../cluster/cluster-node.ts'
+import type { Protocol } from '../peers/peers.ts'
+
+export type Verb = 'VERSIONS' | 'MERGE'
+
+const entries = listOf(
+  record({ kind: oneOf(['library']), name: text, value: orNull(text), owner: orNull(text), stamp }),
+)
+
+export const LIBRARIES_PROTOCOL: Protocol<Verb> = {
+  prefix: 'LIBRARIES',
+  verbs: {
+    VERSIONS: { request: text, answer: versions },
+    /** The answer has the later changes that overrule some of the request's. */
+    MERGE: { request: entries, answer: entries },
+  },
+  encode: JSON.stringify,
+  decode: parsed,
+  replyBytes: 64 * 2 ** 20,
+  linksMax: 1,
+  downFlags: NodeFlag.handshake | NodeFlag.noAddress | NodeFlag.pfail,
+  unsupported: 'it is Redis, Valkey or a Holdfast before 0.7.0, so send FUNCTION to it too',
+}
