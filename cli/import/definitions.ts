@@ -6,27 +6,40 @@ import { sentence } from '../tools/failure.ts'
 import type { StoredIndex } from '../tools/restore/indexes.ts'
 import { wordsOfIndex } from './described-index.ts'
 import type { Route } from './route.ts'
-import { brief, isLacking, type Side } from './side.ts'
+import { brief, isLacking, isLasting, type Side } from './side.ts'
 
 /** The requests that make each, by its name. */
 type Recipes = Map<string, StoredIndex['requests']>
 
+/** Why a server does not list them. */
+export class Unlisted {
+  readonly why: string
+  /** It lacks or forbids the command, and nothing says that it has any. */
+  readonly isHarmless: boolean
+
+  /** @param number how many its INFO counts */
+  constructor(error: string, number?: string, advice = '') {
+    this.why = brief(error) + advice
+    this.isHarmless = isLasting(error) && !(Number(number) > 0)
+  }
+}
+
 export const UNTOLD =
-  'FT.INFO does not tell aliases, dictionaries, PHONETIC, TEMPORARY, EPSILON and often EF_RUNTIME. They ' +
-  'come only in a snapshot of replication and are not compared, so check them if the indexes use them.'
+  'FT.INFO does not tell aliases, dictionaries, PHONETIC, TEMPORARY, EPSILON and often EF_RUNTIME. They, ' +
+  'and synonyms where FT.SYNDUMP is refused, come only in a snapshot of replication and are not compared, ' +
+  'so check them if the indexes use them.'
 
 async function lacks(side: Side, command: string): Promise<boolean> {
   return isLacking(errorIn(await side.probe(0, command)) ?? '')
 }
 
-/** Or the error with which the server refuses to tell. */
-export async function librariesOf(side: Side, shard: number): Promise<Recipes | string> {
+export async function librariesOf(side: Side, shard: number): Promise<Recipes | Unlisted> {
   const number = (await side.info(shard, 'memory')).number_of_libraries
   if (number === '0') return new Map()
   const reply = await side.probe(shard, 'FUNCTION', 'LIST', 'WITHCODE')
   const error = errorIn(reply)
   if (error !== null && !(number === undefined && isLacking(error) && (await lacks(side, 'FCALL'))))
-    return brief(error)
+    return new Unlisted(error, number)
   const libraries = listIn<Value>(reply).map(pairsIn)
   return new Map(
     libraries.map(each => [
@@ -37,7 +50,7 @@ export async function librariesOf(side: Side, shard: number): Promise<Recipes | 
 }
 
 /** FT._LIST is in `@admin`. INFO counts the indexes too, and that of Holdfast names them. */
-async function indexNames(side: Side): Promise<string[] | string> {
+async function indexNames(side: Side): Promise<string[] | Unlisted> {
   const reply = await side.probe(0, 'FT._LIST')
   const error = errorIn(reply)
   if (error === null) return listIn(reply)
@@ -46,19 +59,19 @@ async function indexNames(side: Side): Promise<string[] | string> {
   const rows = linesOf(info, /^search_index_(.*)$/).filter(([, { docs }]) => docs !== undefined)
   if (rows.length === Number(number)) return rows.map(([name]) => decodeURIComponent(name))
   if (number === undefined && isLacking(error) && (await lacks(side, 'FT.INFO'))) return []
-  return brief(error) + (error.startsWith('NOPERM') ? '; give the user +FT._LIST' : '')
+  return new Unlisted(error, number, error.startsWith('NOPERM') ? '; give the user +FT._LIST' : '')
 }
 
-export async function indexesOf(side: Side): Promise<Recipes | string> {
+export async function indexesOf(side: Side): Promise<Recipes | Unlisted> {
   const names = await indexNames(side)
-  if (typeof names === 'string') return names
+  if (names instanceof Unlisted) return names
   const indexes: Recipes = new Map()
   for (const name of names) {
     const info = await side.probe(0, 'FT.INFO', name)
     const synonyms = await side.probe(0, 'FT.SYNDUMP', name)
-    if (errorIn(info) !== null) return brief(errorIn(info)!)
+    if (errorIn(info) !== null) return new Unlisted(errorIn(info)!, `${names.length}`)
     const error = errorIn(synonyms)
-    if (error !== null && !(isLacking(error) && (await lacks(side, 'FT.SYNUPDATE')))) return brief(error)
+    if (error !== null && !isLasting(error)) return new Unlisted(error)
     const updates = Object.entries(pairsIn(synonyms)).flatMap(([word, groups]) =>
       listIn(groups).map(group => ['FT.SYNUPDATE', name, group, word]),
     )
@@ -72,6 +85,8 @@ export class Definitions {
   indexes: Recipes = new Map()
   /** What could not be read or made at the last try, in sentences. */
   faults: string[] = []
+  /** What a side never lists, in sentences. */
+  readonly warnings: Set<string> = new Set()
   private readonly unread = new Set<'functions' | 'indexes'>()
   /** How both sides described an index when it was made: servers differ in the defaults that they show. */
   private readonly made = new Set<string>()
@@ -83,10 +98,12 @@ export class Definitions {
   async read({ source, origin }: Route): Promise<void> {
     this.faults = []
     this.unread.clear()
-    const known = (what: 'functions' | 'indexes', found: Recipes | string): Recipes => {
-      if (typeof found !== 'string') return found
-      if (!this.unread.has(what))
-        this.faults.push(sentence(`The ${what} of the source could not be read: ${found}`))
+    const known = (what: 'functions' | 'indexes', found: Recipes | Unlisted): Recipes => {
+      if (!(found instanceof Unlisted)) return found
+      if (found.isHarmless)
+        this.warnings.add(`The source does not list its ${what} (${found.why}), so they are not compared.`)
+      else if (!this.unread.has(what))
+        this.faults.push(sentence(`The ${what} of the source could not be read: ${found.why}`))
       this.unread.add(what)
       return new Map()
     }
@@ -139,9 +156,11 @@ export class Definitions {
   }
 
   /** Null if they are unknown. Notes the fault. */
-  private ofTarget(what: string, found: Recipes | string): Recipes | null {
-    if (typeof found !== 'string') return found
-    this.faults.push(sentence(`The ${what} of the target could not be read: ${found}`))
+  private ofTarget(what: 'functions' | 'indexes', found: Recipes | Unlisted): Recipes | null {
+    if (!(found instanceof Unlisted)) return found
+    if (found.isHarmless && (what === 'functions' ? this.libraries : this.indexes).size === 0)
+      this.warnings.add(`The target does not list its ${what} (${found.why}), and keeps any that it has.`)
+    else this.faults.push(sentence(`The ${what} of the target could not be read: ${found.why}`))
     return null
   }
 
@@ -199,8 +218,8 @@ export class Definitions {
   }
 }
 
-export function recipesIn(found: Recipes | string): Recipes {
-  return typeof found === 'string' ? new Map() : found
+export function recipesIn(found: Recipes | Unlisted): Recipes {
+  return found instanceof Unlisted ? new Map() : found
 }
 
 /** The names of an index's fields, and the number of its synonyms. */

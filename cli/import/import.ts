@@ -267,6 +267,7 @@ class Import {
     for (const destination of destinations) await destination.secure()
     // From here on the target may be in use, and a repetition must not delete what its clients write.
     if (isSettled) await this.announcement.end(destinations, {})
+    for (const line of definitions.warnings) warn(line)
     if (definitions.indexes.size > 0) warn(UNTOLD)
     if (this.deleted > 0) this.tell(`Deleted ${count(this.deleted, 'key')} that only the target had.`)
     if (kept > 0)

@@ -10,7 +10,7 @@ import { Belongings } from './belongings.ts'
 import { Unsafe } from './claim.ts'
 import { SKEW_MS } from './comparison.ts'
 import { commandsFor, costLines, memoryWarnings } from './cost.ts'
-import { Definitions, indexesOf, librariesOf, UNTOLD } from './definitions.ts'
+import { Definitions, indexesOf, librariesOf, recipesIn, UNTOLD, Unlisted } from './definitions.ts'
 import { leftBehind } from './left-behind.ts'
 import { countKeys, Faults, findStrays, walk } from './passes.ts'
 import { freeBytes } from './portions.ts'
@@ -29,8 +29,8 @@ export async function holdingsOf({ destinations, target, origin }: Route): Promi
     'search indexes': origin.db ? new Map() : await indexesOf(target),
   }
   for (const [what, found] of Object.entries(definitions)) {
-    if (typeof found === 'string') return `The target may hold ${what} (${found})`
-    if (found.size > 0) return `The target holds ${what}`
+    if (found instanceof Unlisted && !found.isHarmless) return `The target may hold ${what} (${found.why})`
+    if (recipesIn(found).size > 0) return `The target holds ${what}`
   }
   return null
 }
@@ -144,6 +144,7 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
     const why = whyNotIndex(name, storedForm([create!.slice(2)]))
     if (why !== null) lines.push(why)
   }
+  for (const line of definitions.warnings) warn(line)
   if (definitions.indexes.size > 0 && !replicates) warn(UNTOLD)
   const way = `from ${source.where} to ${target.where} by ${methodText(route, replicates)}`
   if (!flags.quiet) print(`Would copy ${contentsText(keys, definitions)} ${way}.`)

@@ -25,6 +25,11 @@ export function isLacking(error: string): boolean {
   return /^ERR.*((unknown|unsupported) (sub)?command|command.* not (available|supported))/i.test(error)
 }
 
+/** Whether it lacks the command, or forbids it to this user. Asking again would not help. */
+export function isLasting(error: string): boolean {
+  return isLacking(error) || /^NOPERM|^ERR.*(not allowed|not permitted|disabled|restricted)/i.test(error)
+}
+
 /** An error without the arguments that it repeats. */
 export function brief(error: string): string {
   return error.split(', with args')[0]!
@@ -125,7 +130,7 @@ export class Side {
       const reply = await this.ask(shard, 0, ...words)
       const error = errorIn(reply)
       if (error === null || tries === PROBE.tries) return reply
-      if (isLacking(error) || /^NOPERM|wrong number of arg/.test(error)) return reply
+      if (isLasting(error) || error.includes('wrong number of arg')) return reply
       await sleep(PROBE.pauseMs)
     }
   }

@@ -126,7 +126,8 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     )
     expect(await holdfast('import', at(way), at(ours), '--replace', '--method', 'dump')).toMatchObject({
       code: 2,
-      out: expect.stringMatching(/indexes of the source could not be read.*1 key more than its SCAN/s),
+      out: expect.stringContaining('1 key more than its SCAN'),
+      err: expect.stringContaining('does not list its indexes'),
     })
     expect(await ask(ours, 'FT._LIST')).toEqual(['te:x%ts'])
     await source.stop()
