@@ -16,12 +16,13 @@ import { Mistake } from '../../mistake.ts'
 import { until } from '../../operation/patience.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Address } from '../connect/address.ts'
-import { type Fields, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
+import { type Fields, isOurs, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
 import { Session, textOf } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt, sentence } from '../failure.ts'
 import { count, size, warn } from '../output.ts'
 import type { Contents } from '../rdb-file.ts'
+import { empty, wayToEmpty } from './emptying.ts'
 import type { Scope } from './key-filter.ts'
 
 /** A cache that was full may come out this much above its maxmemory. */
@@ -238,13 +239,10 @@ export class Destination {
     return new Mistake(`${this.session.where} cannot take the file, and is unchanged: ${sentence(why)}`)
   }
 
-  /** Why `empty` would fail, as when the command is renamed away; or null. */
+  /** Why `empty` would fail, or null. */
   async flushRefusal(): Promise<string | null> {
-    const { session } = this
-    await session.ask('MULTI')
-    const error = await session.errorOf(this.dbs === null ? 'FLUSHALL' : 'FLUSHDB', 'ASYNC')
-    await session.ask('DISCARD')
-    return error === null || error.startsWith('OOM') ? null : error.replace(/, with args .*/s, '')
+    const way = await wayToEmpty(this.session, this.dbs, this.unusedKey())
+    return typeof way === 'string' ? null : way.refusal
   }
 
   /** Returns why it takes no chunks, or null. A server that would take them finds these two out of order. */
@@ -288,6 +286,8 @@ export class Destination {
     // Before Redis 7 there are no functions to delete.
     if (error === null || (isEmpty && error.startsWith('ERR unknown command'))) return
     if (flushes && error.startsWith('OOM')) this.postponed = request
+    else if (isOurs(this.before) && error.startsWith('ERR unknown command'))
+      warn(`${this.session.where} has FUNCTION renamed away, and keeps the functions that it has.`)
     else
       throw new Mistake(sentence(`${this.session.where} refused the functions, and is unchanged: ${error}`))
   }
@@ -298,11 +298,10 @@ export class Destination {
    */
   async empty(): Promise<void> {
     const { session } = this
-    if (this.dbs === null) await session.ask('FLUSHALL', 'ASYNC')
-    for (const db of this.dbs ?? []) {
-      await session.ask('SELECT', String(db))
-      await session.ask('FLUSHDB', 'ASYNC')
-    }
+    const way = await wayToEmpty(session, this.dbs, this.unusedKey())
+    if (typeof way !== 'string')
+      throw new Mistake(sentence(`${session.where} deletes no keys: ${way.refusal}`))
+    await empty(session, this.dbs, way)
     const freeing = async (): Promise<string | null> =>
       Number((await session.info()).lazyfree_pending_objects) > 0 ? 'it frees memory' : null
     if (Number(this.before.maxmemory) > 0)

@@ -16,22 +16,13 @@ async function newKey(scene: Scene): Promise<string> {
 
 export async function restoreFile(scene: Scene, operator: Operator): Promise<void> {
   const file = join(scene.bed.directory, `${scene.newName('backup')}.rdb`)
-  const canFlush = !scene.renamed.includes('FLUSHALL')
-  const flag = canFlush ? scene.random.pick(['--replace', '--merge']) : '--merge'
+  const flag = scene.random.pick(['--replace', '--merge'])
   const key = await newKey(scene)
   await scene.withoutWriters(async () => {
     await operator.run(operator.at(scene.active, 'backup', file))
     await scene.request('SET', key, 'wrong')
     const later = await newKey(scene)
-    const restore = operator.at(scene.active, 'restore', file)
-    if (!canFlush) {
-      const [plain, replacing] = [
-        await operator.refused(restore),
-        await operator.refused([...restore, '--replace']),
-      ]
-      demand(!plain.includes('--replace') && replacing.includes(flag), 'refusal', () => plain + replacing)
-    }
-    await operator.overcome(restore, flag)
+    await operator.overcome(operator.at(scene.active, 'restore', file), flag)
     if (flag === '--replace') scene.strings.set(later, null)
   })
 }
