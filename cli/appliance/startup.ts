@@ -74,6 +74,8 @@ export class Startup {
   /** Why the start has to be given up. */
   private failure: string | undefined
   private haltedLooks = 0
+  /** Whether a server has started with a sync set. One that this start founds has nothing to lose. */
+  private hadSet = false
   private hasRecord = false
   private wasHealthy = false
 
@@ -149,7 +151,11 @@ export class Startup {
   private async startNodes(): Promise<void> {
     const { plan, acceptsLoss, servers } = this
     for (const node of servers) this.start(node)
-    await this.until(async () => this.silent(servers, await this.ask(servers)))
+    await this.until(async () => {
+      const members = await this.ask(servers)
+      this.hadSet ||= members.some(({ fields }) => Number(fields?.quorum_generation) > 0)
+      return this.silent(servers, members)
+    })
     // A cluster would take a node that is down for one that has lost its files.
     if (plan.shards > 0 && this.absent.size === 0) {
       const isWhole = await this.operate(op => startCluster(op, plan, acceptsLoss, this.supervisor.tell))
@@ -206,7 +212,7 @@ export class Startup {
     const states = syncSets.map(set => set?.state)
     // A node that is down may have the latest data.
     const isHalted = states.includes('halted') && mayAct && hasOwnPrimary(observer.siteRole) && !ofOthers
-    this.haltedLooks = isHalted ? this.haltedLooks + 1 : 0
+    this.haltedLooks = isHalted && this.hadSet ? this.haltedLooks + 1 : 0
     this.mode = [...new Set(syncSets.map(set => set?.mode ?? 'no'))].join(' and ')
     if (!deployment.isCluster) {
       const ofRecord = await this.keepSite(deployment, seen)

@@ -161,6 +161,8 @@ function membersOf(source: ServerInfo, servers: readonly ServerInfo[] | null): M
     if (servers === null) return state
     const own = servers.find(({ info }) => info?.quorum_member_id === id)?.info
     if (own?.loading === '1') return 'loading'
+    // A founder that has not heard of the set yet has confirmed nothing, and votes as soon as it does.
+    if (own?.deployment_record && !Number(own.quorum_generation)) return 'intact'
     if (own) return own.quorum_intact === '1' ? 'intact' : 'not-intact'
     const isReplaced = servers.some(server => server.address === address && server.info !== null)
     return isReplaced && !mayHaveMoved ? 'not-intact' : 'down'

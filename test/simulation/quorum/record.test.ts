@@ -1,5 +1,7 @@
 /* Servers that go by the record of their deployment: founding, voters and learners, empty disks, strangers. */
 import { describe, expect, test } from 'vitest'
+import { parseInfo } from '../../../shared/health/fields.ts'
+import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { entryOf, Recorded } from './recorded.ts'
 import { Trio } from './trio.ts'
 
@@ -213,4 +215,23 @@ test('a reinstalled server whose file is older than the switch to no leaves quor
   it.world.run(5000)
   expect(it.ask(b, 'ROLE')).toContain('master')
   expect(it.servers.map(({ node }) => node.quorum.state)).toEqual(['off', 'off', 'off'])
+})
+
+test('founders that are slow to hear of the set do not pass for servers that have lost writes', () => {
+  const it = new Recorded()
+  const [a] = it.servers
+  it.demand(a, it.founding())
+  it.world.runUntil(() => a.node.quorum.core.ctx.state.set !== null)
+  it.isolate(a)
+  it.reset(a)
+  it.world.run(3000)
+  const summary = () =>
+    summarizeSyncSet(
+      it.servers.map(each => ({ address: each.host, info: parseInfo(it.ask(each, 'INFO all')) })),
+    )
+  expect(it.servers.map(({ node }) => node.quorum.governs)).toEqual([true, false, false])
+  expect(summary().state).toBe('leaderless')
+  it.world.network.heal()
+  it.leader()
+  expect(summary().state).toBe('serving')
 })
