@@ -103,6 +103,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
   const proxy = new ProxyNode(store, {
     version: readBuild().version,
     machine: announcedMachine(),
+    certificates: () => tls.certificates,
     clock: systemClock,
     timers: new SystemTimers(),
     random: systemRandom,

@@ -3,6 +3,7 @@ import type { SendBatch } from '../../shared/net/send-batch.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Log } from '../../shared/ports/log.ts'
+import type { Certificates } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
@@ -14,6 +15,8 @@ export interface ProxyPorts {
   readonly version?: string
   /** The name that it announces for its host. */
   readonly machine?: string
+  /** Those in use, with TLS. */
+  certificates?(): Certificates | null
   readonly clock: Clock
   readonly timers: Timers
   readonly random: Random

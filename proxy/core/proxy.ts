@@ -3,6 +3,7 @@
 import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { certificateFindings } from '../../shared/health/certificates.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import { hasShards } from '../config/directives.ts'
@@ -64,12 +65,14 @@ export class ProxyNode implements Host {
   }
 
   details(): ProxyDetails {
+    const [finding] = certificateFindings(this.ports.certificates?.(), this.ports.clock.wallUs() / 1000)
     return {
       runId: this.runId,
       clients: this.backend.sessions.size,
       capacity: this.room.capacity,
       version: this.ports.version,
       machine: this.ports.machine || undefined,
+      certificate: finding && `${finding.code} ${finding.detail}`,
     }
   }
 

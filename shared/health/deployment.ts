@@ -9,10 +9,10 @@ import { type Fields, hasFlag, isOurs } from './fields.ts'
 import { isBlank, isUnlisted, recordIn } from './listing.ts'
 import {
   ofFounding,
-  ofFullProxies,
   ofHosts,
   ofProxies,
   ofProxyLogins,
+  ofProxyReports,
   ofResilience,
   ofStrangers,
   ofUnlisted,
@@ -74,7 +74,7 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
   const missesSentinel = report.quorum.usable < report.quorum.known && !seen.newest.record
   problems.push(
     ...ofProxies(roster, !problems.some(stopsWrites)),
-    ...ofFullProxies(seen),
+    ...ofProxyReports(seen),
     ...ofProxyLogins(seen),
     ...ofResilience(roster, missesSentinel ? FORGET : ''),
     ...ofSinglePoints(roster, { sentinels: lowering }),

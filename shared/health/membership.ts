@@ -2,6 +2,7 @@
  * What is wrong with who belongs to a deployment. Founding is advised only where nobody has a record,
  * because a server that looks new may be the empty replacement of one whose deployment is alive.
  */
+
 import { type DeploymentRecord, votersOf } from '../replication/deployment.ts'
 import type { Code } from './conditions.ts'
 import type { Fields } from './fields.ts'
@@ -123,11 +124,20 @@ export function* ofProxies({ members }: Roster, takesWrites: boolean, by: Observ
   }
 }
 
-/** The primary tells of its own limit, which holds for the clients of proxies too. */
-export function* ofFullProxies({ sentinels }: Observation): Problems {
+/** What the proxies report. The primary tells of its own limit, which holds for their clients too. */
+export function* ofProxyReports({ sentinels }: Observation): Problems {
   const rows = sentinels.flatMap(each => answerOf(each)?.proxies ?? []).filter(row => row.capacity)
-  for (const [where, { clients, capacity }] of new Map(rows.map(row => [whereIn(row), row])))
+  for (const [where, { clients, capacity, certificate }] of new Map(rows.map(row => [whereIn(row), row]))) {
     yield* ofLoad(where, Number(clients), Number(capacity))
+    yield* ofCertificate(where, certificate)
+  }
+}
+
+/** @param reported see `ProxyDetails` */
+export function* ofCertificate(where: string, reported = ''): Problems {
+  const [, code, detail] = /^(certificate-expired|certificate-expiring) (.+)/.exec(reported) ?? []
+  if (code !== undefined)
+    yield problem(code as Code, where, `At the proxy ${where}, ${detail}.`, { sparesWrites: true })
 }
 
 export function* ofLoad(where: string, clients: number, capacity: number): Problems {

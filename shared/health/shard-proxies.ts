@@ -4,7 +4,7 @@
  */
 import type { HeardProxy } from '../replication/briefing.ts'
 import { hostAndPort } from '../replication/remedies.ts'
-import { ofLoad, ofProxies, ofRefusedLogin } from './membership.ts'
+import { ofCertificate, ofLoad, ofProxies, ofRefusedLogin } from './membership.ts'
 import { hostIn, machineByAddress } from './placement.ts'
 import type { MemberRow } from './roster.ts'
 import type { Problems } from './verdict.ts'
@@ -55,6 +55,7 @@ export function* ofShardProxies(proxies: readonly HeardProxy[], takesWrites: boo
   yield* ofProxies({ members: proxyMembers(proxies, []), needs: [] }, takesWrites, 'nodes')
   for (const proxy of proxies.filter(({ isWatching }) => isWatching)) {
     yield* ofLoad(addressOfProxy(proxy), proxy.clients, proxy.capacity)
+    yield* ofCertificate(addressOfProxy(proxy), proxy.certificate)
     if (proxy.login === 'refused') yield ofRefusedLogin(addressOfProxy(proxy), 'nodes')
   }
 }

@@ -9,6 +9,7 @@ import {
   count,
   flag,
   listOf,
+  matching,
   oneOf,
   optional,
   parsed,
@@ -37,6 +38,8 @@ export interface ProxyDetails {
   readonly machine?: string | undefined
   /** For applications. */
   readonly url?: string | undefined
+  /** What it finds wrong with its certificates: the code of a condition, a space, and the detail. */
+  readonly certificate?: string | undefined
 }
 
 const details = record({
@@ -46,6 +49,7 @@ const details = record({
   version: optional(word),
   machine: optional(word),
   url: optional(word),
+  certificate: optional(matching(/^[ -~]{1,200}$/)),
 })
 
 export const readProxyDetails: (json: string) => ProxyDetails | null = readerOf(details)

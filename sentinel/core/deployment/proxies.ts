@@ -130,7 +130,9 @@ export function silentProxies(state: SentinelState, master: Master, now: number)
 export function proxyFields({ host, port, state, isListed, details, login, machine }: ProxyRow): string[] {
   const load = details ? ['clients', `${details.clients}`, 'capacity', `${details.capacity}`] : []
   const standing = login && state !== 'down' ? ['login', login] : []
-  const about = (['version', 'url'] as const).flatMap(name => (details?.[name] ? [name, details[name]] : []))
+  const about = (['version', 'url', 'certificate'] as const).flatMap(name =>
+    details?.[name] ? [name, details[name]] : [],
+  )
   return [
     'ip',
     host,

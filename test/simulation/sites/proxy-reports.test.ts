@@ -41,3 +41,21 @@ test('a proxy that is full, or nearly so, is a condition', () => {
   }
   expect([8, 1, 1].map(codesWithMore)).toEqual([[], ['proxy-near-limit'], ['proxy-full']])
 })
+
+test("a proxy's certificate that expires is a condition", () => {
+  const { proxies, sentinels, world } = new Site().start().found()
+  const codesIn = (days: number) => {
+    const server = { expiresAt: proxies[1].node.ports.clock.wallMs() + days * 86_400_000 }
+    proxies[1].node.ports.certificates = () => ({ server })
+    world.run(1500)
+    const { sentinel } = sentinels[2].node
+    const sources = { where: '', info: {}, now: sentinel.now(), infoOf: ({ info }) => parseInfo(info) }
+    const { problems } = deploymentVerdict(observe(sentinel.state, sentinel.state.masters.get('m'), sources))
+    return problems.map(({ address, code }) => `${address} ${code}`).join()
+  }
+  expect([40, 20, -1].map(codesIn)).toEqual([
+    '',
+    '10.0.3.1:6379 certificate-expiring',
+    '10.0.3.1:6379 certificate-expired',
+  ])
+})
