@@ -80,7 +80,7 @@ export class Sentinel implements ReplySink {
   readonly pubsub: PubSub
   readonly stats: Stats
   readonly aclLog: AclLog
-  /** By the master's name. They are attached at the start, by the directive `journal`. */
+  /** By the master's name. The directive `journal` says whether there are any. */
   readonly journals: Map<string, KeptJournal> = new Map()
   /** Wall-clock ms. */
   readonly startedAt: number

@@ -31,7 +31,7 @@ export interface SentinelNode {
   readonly sessions: Sessions
   /** Loads the configured users; returns why that failed, or null. */
   loadUsers(): string | null
-  /** Before the first client, if the configuration asks for them. */
+  /** Before the first client, if the configuration asks for them; else with the first `deployment-id`. */
   openJournals(): void
   /** Begins to monitor. */
   start(watch: StepWatch): void
@@ -49,6 +49,14 @@ export function createSentinel(
   const sessions = new Sessions(engine, network.descriptors, timers)
   const shell = new Shell(engine, ports, loglevel)
   sentinel.deliver = shell.deliver
+  const isMember = (): boolean => state.masters.values().some(master => master.deploymentId !== '')
+  let awaitsId = false
+  const openJournals = (): void => {
+    const keeps = keepsJournal(store, isMember(), log)
+    const port = keeps ? ports.journal?.() : undefined
+    awaitsId = !keeps && !isMember()
+    port?.attachJournals(engine.ctx, { ...ports, ...port })
+  }
   return {
     sentinel,
     engine,
@@ -58,15 +66,12 @@ export function createSentinel(
       const refusals = store.fileLines('user').map(words => host.users.refusal(words))
       return refusals.find(reason => reason !== null) ?? loadUsers(host, store, log)
     },
-    openJournals() {
-      const isMember = state.masters.values().some(master => master.deploymentId !== '')
-      const port = keepsJournal(store, isMember, log) ? ports.journal?.() : undefined
-      port?.attachJournals(engine.ctx, { ...ports, ...port })
-    },
+    openJournals,
     start(watch) {
       timers.every(SECOND_MS, () => {
         sentinel.stats.second()
         sessions.dropIdle()
+        if (awaitsId && isMember()) openJournals()
       })
       shell.start(watch)
     },

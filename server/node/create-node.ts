@@ -314,6 +314,7 @@ export function createNode(
     const port = keepsJournal(store, deployment.id !== '' || isSharing, log) ? ports.journal?.() : undefined
     port?.attachJournal(parts, { ...ports, ...port })
   }
+  store.onChange('deployment-id', () => server.journal === null && openJournal())
   return {
     ...parts,
     start: (hooks = {}) =>

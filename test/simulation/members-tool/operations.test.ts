@@ -239,3 +239,22 @@ test('one of nine voters is replaced, and a tenth is refused', async () => {
   expect(shapeOf((await it.change(all.slice(1))).members)).toEqual(shapeOf(all.slice(1)))
   expect(it.orders.flatMap(order => order.match(/voter/g)?.length ?? [])).toEqual([9, 9])
 })
+
+test('servers and sentinels that are adopted keep the journal without a restart', async () => {
+  const it = new Estate('no', '')
+  it.world.written = { server: [], sentinel: [], proxy: [] }
+  for (const each of [...it.servers.values(), ...it.sentinels.values()]) {
+    each.kill()
+    each.boot()
+  }
+  it.world.run(15_000)
+  await it.found({ id: 'one' })
+  it.ask(1, 'ACL SETUSER shop')
+  it.world.run(5000)
+  const journals = [
+    ...it.servers.values().map(({ node }) => node.server.journal?.kept),
+    ...it.sentinels.values().map(({ node }) => node.sentinel.journals.get('m')),
+  ]
+  const knows = kept => kept?.journal.entries.some(({ text }) => text.includes('shop'))
+  expect(journals.map(knows)).toEqual(Array(6).fill(true))
+})
