@@ -12,7 +12,7 @@ import { configurationOf } from './configuration.ts'
 import { type LastRun, lastRunIn, noteHosts } from './last-run.ts'
 import { nextSteps } from './next-steps.ts'
 import { Output } from './output.ts'
-import { COPIES, hasShardProxies, type InitFlags, planOf } from './plan.ts'
+import { type InitFlags, planOf } from './plan.ts'
 import { changedTopics, configurationIn, describeReplacement } from './replacement.ts'
 import { ROTATION_FILE, SECRETS, secretsIn } from './secrets.ts'
 import { changeOfNodes } from './shards.ts'
@@ -40,7 +40,7 @@ export function init(given: InitFlags): string[] {
   const plan = planOf(flags, nodes?.to.flat())
   const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
-  const wishes = wishesOf(flags, (plan.shards > 0 ? COPIES : plan.hosts.length) - 1, hasShardProxies(plan))
+  const wishes = wishesOf(flags, plan)
   const active = shareSecrets(output, plan, flags)
   // The ports of a process that comes or goes are no change of settings.
   const lasting =

@@ -1,4 +1,5 @@
 /* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
+import { unitLinesFor } from './paths.ts'
 import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
 
 const SERVER_DEVICES = `# Not PrivateDevices=, whose seccomp filter turns off io_uring.
@@ -16,6 +17,7 @@ export function unitOf(
   const sentinel = kind === 'server' ? services.find(each => each.kind === 'sentinel') : undefined
   // Loading takes as long as it takes, and so do a handover and a save at the end.
   const timeout = kind === 'server' ? 'infinity' : '30'
+  const ofPaths = kind === 'server' ? unitLinesFor(unit, wishes) : []
   const [dir, writable] =
     kind === 'proxy'
       ? ['', '']
@@ -45,7 +47,7 @@ TimeoutStopSec=${timeout}
 LimitNOFILE=65536
 CacheDirectory=${unit}
 Environment=NODE_COMPILE_CACHE=/var/cache/${unit}
-${writable}ProtectSystem=strict
+${writable}${ofPaths.map(line => `${line}\n`).join('')}ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes
 ${kind === 'server' ? SERVER_DEVICES : 'PrivateDevices=yes'}

@@ -14,7 +14,8 @@ import { sentence } from '../tools/failure.ts'
 import { warn } from '../tools/output.ts'
 import { firstHazards, refuseHazards } from '../tools/settings/hazards.ts'
 import { OF_ALL_KINDS, plainArguments } from '../tools/settings/values.ts'
-import type { InitFlags, Service } from './plan.ts'
+import { checkPath } from './paths.ts'
+import { COPIES, hasShardProxies, type InitFlags, type Plan, type Service } from './plan.ts'
 
 /** Directives on which the other files rely. */
 const TAKEN: readonly [names: RegExp, instead: string][] = [
@@ -38,24 +39,20 @@ export function isWishOf(kind: Service['kind'], name: string): boolean {
 }
 
 /** Lines of a configuration file. No error repeats a value, which may be a password. */
-export function wishesOf(
-  { cache, maxmemory, set = [], force }: InitFlags,
-  replicas: number,
-  hasShardProxies: boolean,
-): string[] {
+export function wishesOf({ cache, maxmemory, set = [], force }: InitFlags, plan: Plan): string[] {
+  const replicas = (plan.shards > 0 ? COPIES : plan.hosts.length) - 1
   const lines = [
     ...(maxmemory === undefined ? [] : [['maxmemory', fromUtf8(maxmemory)]]),
     ...set.map(wordsOf),
   ].map(([name = '', ...args]) => [name, ...plainArguments(name, args)])
   const { store } = createServerConfig()
   const ofServers = lines.filter(line => !isProxyWish(line))
-  checkProxyWishes(lines, hasShardProxies)
+  checkProxyWishes(lines, hasShardProxies(plan))
   for (const argv of ofServers) {
     const [name = '', ...values] = argv
     const instead = TAKEN.find(([names]) => names.test(name))?.[1]
     if (instead !== undefined) throw new Mistake(`--set cannot change ${name}: ${instead}.`)
-    if (/^backup-(to|.*-file)$/.test(name) && !/^(|s3:.*|\/(?!(home|root|tmp)\/)[\w./-]+)$/.test(values[0]!))
-      throw new Mistake(`${name} needs a plain absolute path on the hosts, outside /home, /root and /tmp.`)
+    checkPath(plan, name, name === 'include' ? values[0]!.replaceAll('*', '_') : values[0]!)
     if (name === 'user' && new Users(commandsOf('server')).refusal(values) !== null) {
       throw new Mistake('The directive user is refused: it has a rule that ACL SETUSER does not take.')
     }

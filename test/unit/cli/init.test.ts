@@ -167,6 +167,31 @@ test('a server may write to the directory of its backups', () => {
   expect(names('a/*.service').filter(name => read(name).includes(' -/mnt/backups\n'))).toHaveLength(1)
 })
 
+test.each([
+  'logfile /var/log/redis.log',
+  'logfile /srv/logs/redis.log',
+  'logfile /var/log/redis/../../../srv/redis.log',
+  'pidfile /run/redis.pid',
+  'unixsocket /tmp/redis.sock',
+  'aclfile /etc/redis/users.acl',
+  'journal-file /var/log/redis/journal',
+  'include /home/me/more.conf',
+  'include more.conf',
+  'tls-client-cert-file /root/client.crt',
+  'backup-to /var/tmp/backups',
+])('a path that the unit could not use is refused: %s', line => {
+  expect(() => run({ set: [line] })).toThrow(/may not write|needs a plain absolute path/)
+})
+
+test.each([
+  ['logfile /var/log/redis/server.log', 'LogsDirectory=redis'],
+  ['unixsocket /var/run/redis/server.sock', 'RuntimeDirectory=redis'],
+  ['logfile server.log', 'WorkingDirectory=/var/lib/'],
+])("the server's unit allows %s", (line, wanted) => {
+  run({ set: [line, 'include /etc/holdfast/more/*.conf', 'aclfile ""'] })
+  expect(names('a/*.service').filter(name => read(name).includes(`\n${wanted}`))).toHaveLength(1)
+})
+
 test('--force alone drops nothing protective, and the printed command reverts what was replaced', () => {
   run({ tls: true, set: ['backup-to=/mnt/backups', 'user app on >sesame'] })
   const files = () => names('*/*.*').map(read)
