@@ -21,7 +21,7 @@ export class Changes {
   lastWriteMs: number = nowMs()
   /** Why no more changes arrive. */
   failure: unknown = null
-  /** The replies to PING with an argument; each follows all earlier notifications of its shard. */
+  /** The replies to `askForEcho`; each follows all earlier notifications of its shard. */
   echoes = 0
   size = 0
   private bytes = 0

@@ -37,23 +37,31 @@ function listen(
 export const BY_TRACKING = 'the notifications of CLIENT TRACKING'
 export const BY_COMPARING = 'slow comparisons alone, because the source refuses notifications'
 
+const INVALIDATIONS = ['SUBSCRIBE', '__redis__:invalidate']
+const KEY_EVENTS = ['PSUBSCRIBE', '__key*@*__:*']
+
+/** The reply counts in `echoes`. It repeats the subscription, because the source may refuse PING. */
+export function askForEcho(subscriber: Session, feedName: string): void {
+  subscriber.send(feedName === BY_TRACKING ? INVALIDATIONS : KEY_EVENTS)
+}
+
 /** Returns what it follows by, in words. It changes no setting of the source. */
 export async function followNotifications(session: Session, changes: Changes): Promise<string> {
   session.letIdle()
   const id = await session.textOf('CLIENT', 'ID')
   const tracks =
     (await session.errorOf('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, 'BCAST')) === null &&
-    (await session.errorOf('SUBSCRIBE', '__redis__:invalidate')) === null
+    (await session.errorOf(...INVALIDATIONS)) === null
   const events = tracks ? null : await setting(session, 'notify-keyspace-events')
-  const isSubscribed = tracks || (await session.errorOf('PSUBSCRIBE', '__key*@*__:*')) === null
+  const isSubscribed = tracks || (await session.errorOf(...KEY_EVENTS)) === null
   const hear = (db: number, key: string): void => {
     changes.add(db, key)
     changes.noteWrite(key.length + FRAME_BYTES.write)
   }
   // A `timeout` spares only a connection with a subscription.
   const beatMs = isSubscribed ? BEAT_MS.notifications : IDLE_MS_MAX
-  listen(session, changes, ['PING'], beatMs, ([kind, echo, subject, detail]) => {
-    if (kind === 'pong' && echo) changes.echoes++
+  listen(session, changes, ['PING'], beatMs, ([kind, , subject, detail]) => {
+    if (kind === 'subscribe' || kind === 'psubscribe') changes.echoes++
     else if (kind === 'message') {
       if (subject === null) changes.wasFlushed = true
       for (const key of listIn(subject)) hear(ANY_DB, key)

@@ -5,7 +5,7 @@
 import { until } from '../operation/patience.ts'
 import { attempt } from '../tools/failure.ts'
 import { Comparison } from './comparison.ts'
-import { BY_TRACKING } from './feeds.ts'
+import { askForEcho, BY_TRACKING } from './feeds.ts'
 import { countsWrites } from './passes.ts'
 import type { Route } from './route.ts'
 
@@ -23,7 +23,7 @@ export async function hasLateWrites(route: Route): Promise<boolean | null> {
   if (!route.origin.feed?.subscribers.length) return null
   const { name, changes, subscribers } = route.origin.feed
   changes.echoes = 0
-  for (const link of subscribers) link.send(['PING', 'end'])
+  for (const link of subscribers) askForEcho(link, name)
   const underWay = async (): Promise<string | null> =>
     changes.echoes < subscribers.length && changes.failure === null ? 'notifications are under way' : null
   await attempt(until(underWay, { waitMs: subscribers[0]!.patienceMs }))

@@ -33,6 +33,14 @@ describe.skipIf(!hasOracles)('a source that does not list its functions', () => 
     expect(await dryRun()).toMatchObject({ code: 0, err: expect.stringContaining('does not list') })
   })
 
+  test('may forbid PING and INFO too, and its silence is still proven', async () => {
+    onTestFinished(() => withUsers(redis))
+    await ask(redis, 'SET a 1', 'ACL SETUSER dump -function -info -ping')
+    const result = await holdfast('import', url(redis, 'dump'), at(ours))
+    expect(result).toEqual(EQUAL)
+    expect(result.out).not.toContain('as of')
+  })
+
   test('goes into a target that does not either', async () => {
     await ask(redis, 'SET a 1')
     const target = await startServer('holdfast', { args: ['--rename-command', 'FUNCTION', ''] })
