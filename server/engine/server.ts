@@ -202,7 +202,8 @@ export class Server {
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)
-    this.tracking.hasRoom = args => this.heapRoom.holds(args)
+    this.heapRoom.admitsNames = bytes => this.fitsNames(bytes) && this.memoryError() === null
+    this.tracking.hasRoom = args => this.fitsNames(args.extent()) && this.heapRoom.holds(args)
     state.events.tracking = this.tracking
     this.migratingKeys = new MigratingKeys(inCluster)
     this.divergence = new Divergence(this)
@@ -286,7 +287,18 @@ export class Server {
 
   /** used_memory: `usedMemory` plus the memory of connections. */
   totalMemory(): number {
-    return this.usedMemory() + this.buffers.total
+    return this.usedMemory() + this.buffers.total + this.namesMemory()
+  }
+
+  /** Of what connections subscribe to, watch, track or wait for, and of their own names. */
+  namesMemory(): number {
+    return this.clients.tally.keptBytes + this.tracking.bytes
+  }
+
+  /** Names cannot be evicted, so they get at most half of maxmemory. */
+  private fitsNames(bytes: number): boolean {
+    const { maxmemoryBytes } = this.settings
+    return maxmemoryBytes === 0 || this.namesMemory() + bytes <= maxmemoryBytes / 2
   }
 
   /** What `countedMemory` may reach: maxmemory, or less if the arena ends before that; 0 for no limit. */

@@ -7,7 +7,7 @@
  */
 import { hashBytes } from '../../shared/bytes/hash.ts'
 import { copyOf, equalBytes, latin1 } from '../../shared/bytes/text.ts'
-import { type Client, clientState } from '../../shared/client/client.ts'
+import { type Client, clientState, NAME_COST } from '../../shared/client/client.ts'
 import type { KeyEvents, KeyWatch, Presence } from '../keyspace/key-events.ts'
 
 /** The current value under a key. */
@@ -62,6 +62,7 @@ export class Watches implements KeyWatch {
     const watch: Watch = { client, key, wasExpired, previous: null, next: key.first }
     if (key.first !== null) key.first.previous = watch
     key.first = watch
+    client.keep(NAME_COST + len)
     if (own !== null) own.push(watch)
     else {
       client.watched = [watch]
@@ -74,6 +75,7 @@ export class Watches implements KeyWatch {
     const own = watchesOf(client)
     if (own === null) return
     for (const { key, previous, next } of own) {
+      client.keep(-NAME_COST - key.bytes.length)
       if (next !== null) next.previous = previous
       if (previous !== null) previous.next = next
       else key.first = next

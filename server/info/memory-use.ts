@@ -38,7 +38,7 @@ export type MemoryUse = {
   aofBuffer: number
   /** The part of `used` that does not count towards maxmemory. */
   uncounted: number
-  /** Buffers of connections; for replicas also what they make the log keep. */
+  /** Buffers and names of connections; for replicas also what they make the log keep. */
   clients: number
   replicas: number
   /** Size of all tables, and of the indexes of expiring keys and fields. */
@@ -58,8 +58,8 @@ export function measureMemory(
   const { tables, databases } = measureTables(server)
   const used = server.totalMemory()
   stats.peakMemory = Math.max(stats.peakMemory, used)
-  const others =
-    STARTUP_MEMORY + server.buffers.total + server.replicationLog.memory() + server.scripts.bytes()
+  const ofClients = server.buffers.total + server.namesMemory()
+  const others = STARTUP_MEMORY + ofClients + server.replicationLog.memory() + server.scripts.bytes()
   const overhead = tables + others
   const active = Math.min(rss, keyspace.arena.active() + others)
   return {
@@ -77,7 +77,7 @@ export function measureMemory(
     backlog: replicationLog.backlog,
     aofBuffer: replicationLog.aofBuffer,
     uncounted: Math.round(server.uncountedMemory()),
-    clients: server.buffers.total - server.buffers.replicas,
+    clients: ofClients - server.buffers.replicas,
     replicas: server.buffers.replicas + replicationLog.replicas,
     tables,
     databases,

@@ -1,6 +1,7 @@
 /**
  * The refused requests and logins for ACL LOG, the latest first; similar ones within a minute are one entry.
  */
+import { latin1, latin1Bytes } from '../bytes/text.ts'
 
 type DenialReason = 'database' | 'command' | 'key' | 'channel' | 'auth' | 'tls-cert'
 export type DenialContext = 'toplevel' | 'multi' | 'lua'
@@ -25,6 +26,8 @@ export type Refused = Pick<AclLogEntry, 'reason' | 'context' | 'object' | 'user'
 const SAME_WITHIN_MS = 60_000
 /** How many of the latest entries are searched for a similar one. */
 const SAME_AMONG = 10
+/** A client chooses the names in an entry, and the log is not counted towards maxmemory. */
+const NAME_BYTES_MAX = 4096
 
 export class AclLog {
   /** acllog-max-len. */
@@ -38,7 +41,8 @@ export class AclLog {
     this.counts = { database: 0, command: 0, key: 0, channel: 0, auth: 0, 'tls-cert': 0 }
   }
 
-  add(refused: Refused, now: number): void {
+  add(whole: Refused, now: number): void {
+    const refused = { ...whole, object: cut(whole.object), user: cut(whole.user) }
     this.counts[refused.reason]++
     const { entries } = this
     const at =
@@ -62,6 +66,11 @@ export class AclLog {
   resetCounts(): void {
     for (const reason of Object.keys(this.counts) as DenialReason[]) this.counts[reason] = 0
   }
+}
+
+/** A copy, because a slice would keep the whole text alive. */
+function cut(name: string): string {
+  return name.length > NAME_BYTES_MAX ? latin1(latin1Bytes(name.slice(0, NAME_BYTES_MAX))) : name
 }
 
 function same(entry: AclLogEntry, refused: Refused, now: number): boolean {

@@ -82,7 +82,11 @@ const WATCHED = WAITING | clientState.subscribed | clientState.replica
 export interface StateWatcher {
   changed(client: Client, before: number, after: number): void
   renamed(client: Client): void
+  kept(bytes: number): void
 }
+
+/** Approximate bytes of the objects around a name that a client keeps, with its places in tables. */
+export const NAME_COST = 160
 
 /** The most output that may wait for a client that has never authenticated, in bytes. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024
@@ -180,6 +184,8 @@ export class Client {
   private ownName: string
   libName: string
   libVersion: string
+  /** The memory of the names that it has chosen: its own, and what it watches, waits for or listens to. */
+  keptBytes: number
   user: string
   /** Whether it has ever been logged in; RESET does not take that back. */
   everAuthenticated: boolean
@@ -246,6 +252,7 @@ export class Client {
     this.ownName = ''
     this.libName = ''
     this.libVersion = ''
+    this.keptBytes = 0
     this.user = 'default'
     this.everAuthenticated = false
     this.lastCommand = null
@@ -280,8 +287,15 @@ export class Client {
   }
 
   set name(name: string) {
+    this.keep(name.length - this.ownName.length)
     this.ownName = name
     this.watcher?.renamed(this)
+  }
+
+  /** Adds to `keptBytes`, or with a negative number takes from it. */
+  keep(bytes: number): void {
+    this.keptBytes += bytes
+    this.watcher?.kept(bytes)
   }
 
   has(bits: number): boolean {

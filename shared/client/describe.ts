@@ -48,23 +48,15 @@ function queuedBytes({ queue }: Client): number {
   return bytes
 }
 
-/** Approximate bytes of a watched key, a subscription or a tracked prefix, with its places in tables. */
-const NAME_COST = 160
-
 /**
  * Memory of a connection in bytes: its own objects, its requests, unsent replies, and what it listens to. The
  * rest of the buffer of an incomplete request has not been written to, and takes no memory yet.
  */
 export function clientMemory(client: Client): number {
-  const { parser, watched, shardChannels, tracking } = client
+  const { parser } = client
   const buffers =
     (parser.heldBytes() || parser.heldCapacity()) + client.out.length + client.transport.pending()
-  const names =
-    client.subscriptions() +
-    (shardChannels?.size ?? 0) +
-    (watched?.length ?? 0) +
-    (tracking?.prefixes.length ?? 0)
-  return CLIENT_COST + buffers + queuedBytes(client) + names * NAME_COST
+  return CLIENT_COST + buffers + queuedBytes(client) + client.keptBytes
 }
 
 function seconds(ms: number): number {

@@ -5,6 +5,8 @@ import { isSentinel } from './peers.ts'
 export class Tally implements StateWatcher {
   waiting = 0
   subscribed = 0
+  /** The sum of `Client.keptBytes`. */
+  keptBytes = 0
   /** With the monitors. */
   readonly replicas = new Set<Client>()
   /** Those with a sentinel's name. */
@@ -22,13 +24,19 @@ export class Tally implements StateWatcher {
     else this.sentinels.delete(client)
   }
 
+  kept(bytes: number): void {
+    this.keptBytes += bytes
+  }
+
   add(client: Client): void {
     client.watcher = this
+    this.kept(client.keptBytes)
   }
 
   remove(client: Client): void {
     if (client.watcher !== this) return
     client.watcher = null
+    this.kept(-client.keptBytes)
     this.changed(client, client.state, 0)
     this.sentinels.delete(client)
   }

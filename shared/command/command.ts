@@ -109,8 +109,11 @@ export type Command<C> = {
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */
   system?: true
-  /** It keeps objects on JavaScript's heap, so it is refused when that is full. */
-  usesHeap?: true
+  /**
+   * It keeps objects on JavaScript's heap, so it is refused when that is full. With `names`, its connection
+   * keeps the arguments, which maxmemory limits too.
+   */
+  usesHeap?: true | 'names'
   deprecated?: { since: string; replacedBy: string }
   keys?: KeySpec[]
   /** For keys that the specs cannot describe (SORT ... STORE), or whose use varies (SET ... GET). */

@@ -89,7 +89,7 @@ export class CommandEntry {
     let flags = COMMAND_BIT
     for (const flag of definition.flags) flags |= flagBit[flag]
     this.flags = flags
-    this.usesHeap = definition.usesHeap === true || (flags & flagBit.blocking) !== 0
+    this.usesHeap = definition.usesHeap !== undefined || (flags & flagBit.blocking) !== 0
     this.run = definition.run ?? null
     this.keys = new KeyFinder(definition.keys, definition.getKeys)
     this.route = definition.route ?? (this.keys.any ? 'keys' : usualRoute(definition, parent))

@@ -8,7 +8,7 @@
 import { matchGlob } from '../bytes/glob.ts'
 import { digits, writeInteger } from '../bytes/integer.ts'
 import { latin1, latin1Bytes } from '../bytes/text.ts'
-import { type Client, clientState } from '../client/client.ts'
+import { type Client, clientState, NAME_COST } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 
 /**
@@ -43,8 +43,7 @@ export class PubSub {
   }
 
   subscribe(client: Client, channel: string): void {
-    client.channels ??= new Set()
-    client.channels.add(channel)
+    keep(client, (client.channels ??= new Set()), channel)
     listen(this.channels, client, channel)
   }
 
@@ -54,8 +53,7 @@ export class PubSub {
   }
 
   psubscribe(client: Client, pattern: string): void {
-    client.patterns ??= new Set()
-    client.patterns.add(pattern)
+    keep(client, (client.patterns ??= new Set()), pattern)
     client.set(clientState.subscribed)
     const known = this.patterns.get(pattern)
     if (known !== undefined) known.subscribers.add(client)
@@ -71,8 +69,7 @@ export class PubSub {
   }
 
   ssubscribe(client: Client, channel: string): void {
-    client.shardChannels ??= new Set()
-    client.shardChannels.add(channel)
+    keep(client, (client.shardChannels ??= new Set()), channel)
     listen(this.shardChannels, client, channel)
   }
 
@@ -157,6 +154,7 @@ export class PubSub {
   }
 
   private forget(client: Client, pattern: string): void {
+    client.keep(-NAME_COST - pattern.length)
     const known = this.patterns.get(pattern)
     known?.subscribers.delete(client)
     if (known?.subscribers.size === 0) this.patterns.delete(pattern)
@@ -195,6 +193,11 @@ export const MESSAGE: Uint8Array = Buffer.from('message')
 export const PMESSAGE: Uint8Array = Buffer.from('pmessage')
 export const SMESSAGE: Uint8Array = Buffer.from('smessage')
 
+function keep(client: Client, names: Set<string>, name: string): void {
+  if (!names.has(name)) client.keep(NAME_COST + name.length)
+  names.add(name)
+}
+
 function listen(map: Map<string, Set<Client>>, client: Client, channel: string): void {
   client.set(clientState.subscribed)
   const subscribers = map.get(channel)
@@ -203,6 +206,7 @@ function listen(map: Map<string, Set<Client>>, client: Client, channel: string):
 }
 
 function silence(map: Map<string, Set<Client>>, client: Client, channel: string): void {
+  client.keep(-NAME_COST - channel.length)
   const subscribers = map.get(channel)
   subscribers?.delete(client)
   if (subscribers?.size === 0) map.delete(channel)

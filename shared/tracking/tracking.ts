@@ -9,7 +9,7 @@
  */
 import type { Users } from '../acl/users.ts'
 import { latin1Bytes } from '../bytes/text.ts'
-import { type Client, clientState } from '../client/client.ts'
+import { type Client, clientState, NAME_COST } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 import { type CommandEntry, flagBit } from '../command/entry.ts'
 import { FoundKeys } from '../command/found-keys.ts'
@@ -30,6 +30,8 @@ export class Tracking {
   onWanted: (any: boolean) => void = () => {}
   /** Whether the keys of a request can be remembered. If not, clients hear that all keys have changed. */
   hasRoom: (args: Args) => boolean = () => true
+  /** The memory of the keys that are remembered. */
+  bytes = 0
   private keysMax = 0
   /** IDs of the clients that read each key (latin1); some may be disconnected. */
   private readonly readers = new Map<string, Set<number>>()
@@ -74,6 +76,7 @@ export class Tracking {
 
   /** Enables tracking or changes its mode; prefixes are added to existing ones. */
   enable(client: Client, mode: TrackingMode): void {
+    client.keep(bytesOf(mode) - bytesOf(client.tracking))
     client.tracking = mode
     client.set(clientState.tracking)
     this.tracked.add(client)
@@ -96,6 +99,7 @@ export class Tracking {
       hearing?.delete(client)
       if (hearing?.size === 0) this.prefixes.delete(prefix)
     }
+    client.keep(-bytesOf(mode))
     client.tracking = null
     client.clear(clientState.tracking)
     this.tracked.delete(client)
@@ -105,8 +109,7 @@ export class Tracking {
   disconnected(client: Client): void {
     this.disable(client)
     if (!this.known.delete(client) || this.known.size > 0) return
-    this.readers.clear()
-    this.oldest = []
+    this.clear()
     this.onWanted(false)
   }
 
@@ -124,6 +127,12 @@ export class Tracking {
     for (let i = 0; i < found.count; i++) this.remember(client, args.text(found.at[i]!))
   }
 
+  private clear(): void {
+    this.readers.clear()
+    this.oldest = []
+    this.bytes = 0
+  }
+
   private remember(client: Client, key: string): void {
     const readers = this.readers.get(key)
     if (readers !== undefined) {
@@ -131,6 +140,7 @@ export class Tracking {
       return
     }
     this.readers.set(key, new Set([client.id]))
+    this.bytes += NAME_COST + key.length
     this.limit(1)
   }
 
@@ -179,6 +189,7 @@ export class Tracking {
     const readers = this.readers.get(key)
     if (readers === undefined) return
     this.readers.delete(key)
+    this.bytes -= NAME_COST + key.length
     for (const id of readers) {
       const client = this.clients.byId.get(id)
       const mode = client?.tracking ?? null
@@ -189,8 +200,7 @@ export class Tracking {
 
   /** Databases were emptied, or hold other keys now: everything that was read has changed. */
   flushed(): void {
-    this.readers.clear()
-    this.oldest = []
+    this.clear()
     for (const client of this.tracked) this.send(client, NO_KEYS[client.resp3 ? 3 : 2])
   }
 
@@ -232,6 +242,10 @@ export class Tracking {
     } else if (mode.redirect !== 0 && target.has(clientState.subscribed))
       clients.queue(target, messageOf(list), true)
   }
+}
+
+function bytesOf(mode: TrackingMode | null): number {
+  return (mode?.prefixes ?? []).reduce((sum, prefix) => sum + NAME_COST + prefix.length, 0)
 }
 
 function listOf(keys: readonly string[]): Uint8Array {

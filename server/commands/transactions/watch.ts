@@ -15,7 +15,7 @@ export const watch = command<ServerContext>({
   syntax: 'key...',
   flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
   route: 'transaction',
-  usesHeap: true,
+  usesHeap: 'names',
   keys: manyKeys(1, 1, 'RO'),
   run({ client, db, reply, server }, args) {
     if (client.has(clientState.multi)) {

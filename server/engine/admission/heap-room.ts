@@ -4,11 +4,12 @@
  * first, which decides when the heap is asked how full it is.
  */
 
-import { type Client, clientState } from '../../../shared/client/client.ts'
-import type { CommandEntry } from '../../../shared/command/entry.ts'
+import { type Client, clientState, NAME_COST } from '../../../shared/client/client.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
 import type { Heap } from '../../../shared/ports/heap.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { errors } from '../../../shared/resp/errors.ts'
 import { NoRoom } from '../../memory/reserve.ts'
 
 export const HEAP_FULL = "OOM command not allowed when the server's JavaScript heap has no room for it."
@@ -21,6 +22,8 @@ const FLAT = new Set(
 )
 /** Unions, intersections and differences have a reader for each key. */
 const READER_BYTES = 4096
+/** A connection may always keep so much, so that a full server still serves subscribers and sentinels. */
+const FREE_NAMES_BYTES = 16 * 1024
 /** Bytes between two questions to the heap. */
 const CREDIT = 1 << 20
 /** The objects for one argument, or for one queued request. */
@@ -37,6 +40,8 @@ const SHORT_QUEUE_OF_PRIMARY = 1 << 20
 export class HeapRoom {
   /** Null for a server without a process of its own. */
   heap: Heap | null = null
+  /** Whether maxmemory has room for so many more bytes of the names that connections keep. */
+  admitsNames: (bytes: number) => boolean = () => true
   private credit = CREDIT
   private collectsAtUs = 0
   private readonly clock: Clock
@@ -51,8 +56,15 @@ export class HeapRoom {
   }
 
   /** @throws NoRoom unless it `holds` them, or our primary has accepted them */
-  demand(client: Client, { name, definition }: CommandEntry, args: Args): void {
+  demand(client: Client, { name, definition, flags }: CommandEntry, args: Args): void {
     if (client.has(clientState.master) || FLAT.has(name)) return
+    if (definition.usesHeap === 'names' || (flags & flagBit.blocking) !== 0) {
+      const bytes = args.extent() + args.argc * NAME_COST
+      if (client.keptBytes + bytes > FREE_NAMES_BYTES && !this.admitsNames(bytes))
+        throw new NoRoom(errors.oom)
+      // Nobody could log in otherwise.
+      if (name === 'hello') return
+    }
     const hasReaders = definition.group === 'set' || definition.group === 'sorted-set'
     if (!this.holds(args, hasReaders ? READER_BYTES : OBJECT_BYTES)) throw new NoRoom(HEAP_FULL)
   }

@@ -11,7 +11,7 @@
  * Redis, a value that overwrites another (SORT ... STORE onto a string) is not a new key.
  */
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
-import { type Client, clientState } from '../../../shared/client/client.ts'
+import { type Client, clientState, NAME_COST } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { KeyWaiters, TypedEvent } from '../../keyspace/key-events.ts'
@@ -203,7 +203,9 @@ export class KeyWaits implements KeyWaiters {
     wait.names.push(name)
   }
 
-  private listen({ wish, mindsLoss }: KeyWait, change: 1 | -1): void {
+  private listen({ args, client, names, wish, mindsLoss }: KeyWait, change: 1 | -1): void {
+    // The keys are kept twice: in the request, and as names.
+    client.keep(change * (2 * args.extent() + names.length * NAME_COST))
     const { events } = this.server.keyspace.state
     for (const event of EVENTS[wish.wake]) events.countWaiter(event, wish.type, change)
     if (mindsLoss) this.minding += change

@@ -16,7 +16,7 @@ export const clientSetinfo = command<CommandContext>({
   syntax: 'attr=(LIB-NAME libname|LIB-VER libver)',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   route: 'setting',
-  usesHeap: true,
+  usesHeap: 'names',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ client, reply }, args) {
     const attribute = args.text(2)
@@ -29,6 +29,7 @@ export const clientSetinfo = command<CommandContext>({
       reply.error(notVisible(attribute))
       return
     }
+    client.keep(args.len[3]! - (name ? client.libName : client.libVersion).length)
     if (name) client.libName = args.text(3)
     else client.libVersion = args.text(3)
     reply.ok()

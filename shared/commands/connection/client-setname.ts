@@ -13,7 +13,7 @@ export const clientSetname = command<CommandContext>({
   syntax: 'connection-name',
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   route: 'setting',
-  usesHeap: true,
+  usesHeap: 'names',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ client, reply }, args) {
     if (!isVisible(args, 2)) {

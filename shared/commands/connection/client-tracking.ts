@@ -22,7 +22,7 @@ export const clientTracking = command<CommandContext>({
   ],
   flags: ['noscript', 'loading', 'stale', 'sentinel'],
   route: 'setting',
-  usesHeap: true,
+  usesHeap: 'names',
   run(ctx, args) {
     const { client, reply, host } = ctx
     const options = readOptions(ctx, args)

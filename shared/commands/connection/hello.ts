@@ -22,6 +22,7 @@ export const hello = command<CommandContext>({
   syntax: 'arguments=[protover:integer [username-password=AUTH (username password)] [SETNAME clientname]]',
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy', 'sentinel'],
   route: 'setting',
+  usesHeap: 'names',
   history: [['6.2.0', 'The protocol version is optional.']],
   run(ctx, args) {
     const { client, reply } = ctx

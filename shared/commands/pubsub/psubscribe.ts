@@ -13,7 +13,7 @@ export const psubscribe = command<CommandContext>({
   syntax: 'pattern=(pattern)...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   route: 'subscription',
-  usesHeap: true,
+  usesHeap: 'names',
   run(ctx, args) {
     const { client, pubsub } = ctx
     for (let i = 1; i < args.argc; i++) {

@@ -16,7 +16,7 @@ export const ssubscribe = command<CommandContext>({
   syntax: 'shardchannel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale'],
   route: 'subscription',
-  usesHeap: true,
+  usesHeap: 'names',
   keys: manyKeys(1, 1, 'not_key'),
   run(ctx, args) {
     const { client, pubsub } = ctx

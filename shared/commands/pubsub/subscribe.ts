@@ -16,7 +16,7 @@ export const subscribe = command<CommandContext>({
   syntax: 'channel...',
   flags: ['pubsub', 'noscript', 'loading', 'stale', 'sentinel'],
   route: 'subscription',
-  usesHeap: true,
+  usesHeap: 'names',
   run(ctx, args) {
     const { client, pubsub } = ctx
     for (let i = 1; i < args.argc; i++) {
