@@ -5,7 +5,8 @@
  * keys that it does not name, so it waits too, unless one of the _RO commands runs it or, in a cluster, its
  * keys are in another slot.
  *
- * While slots are handed over to another node, all requests for them wait, reads too.
+ * While slots are handed over to another node, all requests for them wait, reads too. Neither their keys nor
+ * those of MIGRATE expire or are evicted here meanwhile: the target has them too, and would report it again.
  */
 import { keySlot } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
@@ -41,6 +42,10 @@ export class MigratingKeys {
 
   has(key: string): boolean {
     return this.keys.has(key)
+  }
+
+  holds(buf: Uint8Array, off: number, len: number): boolean {
+    return this.pausedSlots.has(keySlot(buf, off, len)) || this.keys.has(latin1(buf, off, len))
   }
 
   drop(key: Uint8Array): void {

@@ -205,7 +205,7 @@ export class Server {
     this.heapRoom.admitsNames = bytes => this.fitsNames(bytes) && this.memoryError() === null
     this.tracking.hasRoom = args => this.fitsNames(args.extent()) && this.heapRoom.holds(args)
     state.events.tracking = this.tracking
-    this.migratingKeys = new MigratingKeys(inCluster)
+    this.migratingKeys = state.leaving = new MigratingKeys(inCluster)
     this.divergence = new Divergence(this)
     this.damage = new Damage(parts.log)
     this.stats = new Stats()

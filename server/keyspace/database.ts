@@ -16,6 +16,7 @@ import type { DetachedRecord } from './detached-record.ts'
 import { NEVER } from './eviction/read-sample.ts'
 import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
+import { isInTransit, isLeaving } from './in-transit.ts'
 import type { KeyChanges } from './key-changes.ts'
 import type { Presence } from './key-events.ts'
 import { enterIndexes, leaveIndexes, replaceInIndexes } from './key-indexes.ts'
@@ -121,7 +122,7 @@ export class Database implements ValueOwner {
     if (ref !== 0) {
       this.beforeChange(ref)
       this.touch()
-    } else if (this.state.isReplica && !this.state.applying) this.dropHidden()
+    } else if (this.state.isReplica ? !this.state.applying : this.state.leaving.size > 0) this.dropHidden()
     return ref
   }
 
@@ -193,7 +194,7 @@ export class Database implements ValueOwner {
   /** The found record has expired: hides it, and deletes it if this server may. False if it stays visible. */
   private expired(): boolean {
     if (this.state.seesExpired) return false
-    if (this.state.deletesExpired) this.removeExpired()
+    if (this.state.deletesExpired && !isLeaving(this, this.state, this.records.ref)) this.removeExpired()
     return true
   }
 
@@ -207,7 +208,7 @@ export class Database implements ValueOwner {
     state.events.expired(this.index, key)
   }
 
-  /** On a writable replica: removes a hidden expired key before its name is written to. */
+  /** Removes an expired key that is only hidden, as on a writable replica, before its name is written to. */
   private dropHidden(): void {
     const ref = this.table.find(this.hash, this.keyBuf, this.keyOff, this.keyLen)
     if (ref === 0) return
@@ -436,6 +437,11 @@ export class Database implements ValueOwner {
     if (ref === 0) return 'nothing'
     if ((this.records.word0(ref) & EXPIRES) === 0) return 'live'
     return hasPassed(this.records.expiry(ref), this.state.now) ? 'expired' : 'live'
+  }
+
+  /** Whether what has expired of this record may be deleted now. */
+  mayExpire(ref: number): boolean {
+    return this.state.deletesExpired && !isInTransit(this, this.state, ref)
   }
 
   /** Deletes an expired record, as looking it up would: for walks and samples. */

@@ -15,6 +15,13 @@ const LFU_INIT = 5
 /** Under import-mode: a source sees expired keys, a reader does not, and a writer also deletes them. */
 export type ImportRole = 'source' | 'reader' | 'writer'
 
+/** The keys that another server is about to take over. */
+interface LeavingKeys {
+  /** 0 if there are none. */
+  readonly size: number
+  holds(buf: Uint8Array, off: number, len: number): boolean
+}
+
 export class KeyspaceState {
   /** Cluster mode: the tables keep their keys by slot. */
   readonly bySlot: boolean
@@ -90,6 +97,7 @@ export class KeyspaceState {
   /** Null unless replicas want to know what is read; and the number of reads until it looks at one. */
   readSample: ReadSample | null = null
   unsampledReads = 0
+  leaving: LeavingKeys = { size: 0, holds: () => false }
   private readonly random: Random
 
   constructor(random: Random, bySlot = false) {

@@ -3,9 +3,9 @@
  *
  * Redis serves no client until the target has replied. Here only the client of MIGRATE blocks, as in BLPOP.
  * MIGRATE serialises the keys at once; until the move has ended, `MigratingKeys` delays writes to them, as
- * Redis would in effect, so the keys that are deleted here are the ones that arrived there. Keys that expired
- * or were evicted meanwhile need no deletion. A server that has become a replica meanwhile deletes nothing,
- * even if it is a primary again: another one may have changed the keys.
+ * Redis would in effect, so the keys that are deleted here are the ones that arrived there. A server that has
+ * become a replica meanwhile deletes nothing, even if it is a primary again: another one may have changed
+ * the keys.
  *
  * Further departures: a slow target is not given up as long as bytes move; inside MULTI, where a client
  * cannot block, MIGRATE of an existing key is an error.
@@ -155,7 +155,10 @@ export class Migrations {
     const db = server.keyspace.databases[index]!
     const words: Uint8Array[] = []
     for (const { key } of arrived) {
-      if (db.writeKey(key, 0, key.length) === 0) continue
+      // One that has expired meanwhile does so at the target.
+      const ref = db.table.peek(key)
+      if (ref === 0) continue
+      db.writeRecord(ref)
       db.remove()
       words.push(key)
       server.dirty++

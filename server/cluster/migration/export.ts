@@ -199,7 +199,7 @@ export class SlotExport extends SlotOffer {
     return true
   }
 
-  /** What the log gets for the slots after the pause is expiry and eviction, which the target does itself. */
+  /** The log gets nothing for the slots after the pause, since their keys do not even expire. */
   private offer(): boolean {
     const { cluster, engine, shardLog } = this.parts
     const { slots, name, node, shardId: target } = this

@@ -34,7 +34,7 @@ function isGone(ctx: ServerContext, args: Args, i: number, expired: Uint8Array[]
   const { hashes } = ctx.values
   const { state } = ctx.server.keyspace
   if (!isPast(state, hashes.expiry)) return false
-  if (!state.deletesExpired) return true
+  if (!ctx.db.mayExpire(ctx.db.records.ref)) return true
   // A reading command has looked up the key for reading only.
   ctx.db.write(args, 1)
   ctx.db.changing()

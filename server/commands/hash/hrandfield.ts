@@ -59,7 +59,7 @@ function drawMany(ctx: ServerContext, args: Args): void {
 function dropDue(ctx: ServerContext, args: Args): void {
   const { hashes } = ctx.values
   const { state } = ctx.server.keyspace
-  if (!isPast(state, hashes.nextExpiry()) || !state.deletesExpired) return
+  if (!isPast(state, hashes.nextExpiry()) || !ctx.db.mayExpire(ctx.db.records.ref)) return
   ctx.db.write(args, 1)
   reclaimFields(state, ctx.db, hashes, Infinity)
 }

@@ -60,7 +60,7 @@ function randomKey(ctx: ServerContext): number {
     if (ref === 0) return 0
     const expireAt = db.records.expiry(ref)
     if (expireAt < 0 || !hasPassed(expireAt, state.now) || state.seesExpired) return ref
-    if (state.deletesExpired) db.dropExpired(ref)
+    if (db.mayExpire(ref)) db.dropExpired(ref)
     else if (tries >= TRIES) return ref
   }
 }

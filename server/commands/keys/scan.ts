@@ -55,7 +55,7 @@ export const scan = command<ServerContext>({
     reply.array(2)
     reply.bulkInteger(next)
     replyKeys(ctx, found)
-    if (state.deletesExpired) for (const ref of expired) db.dropExpired(ref)
+    for (const ref of expired) if (db.mayExpire(ref)) db.dropExpired(ref)
   },
 })
 

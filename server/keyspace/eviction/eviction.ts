@@ -7,6 +7,7 @@
 import { copyOf } from '../../../shared/bytes/text.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import type { Database } from '../database.ts'
+import { isInTransit } from '../in-transit.ts'
 import type { Keyspace } from '../keyspace.ts'
 import type { KeyspaceState } from '../keyspace-state.ts'
 import { CLOCK_MASK, EXPIRES } from '../records.ts'
@@ -34,7 +35,7 @@ export interface EvictionHost {
  * The most keys that a call evicts per point of tenacity: 200 at the default 10, about half a millisecond.
  */
 const KEYS_PER_TENACITY = 20
-/** After this many draws of hidden keys, no other is taken to have an expiry. */
+/** After this many draws of keys that are in transit, there is taken to be no other. */
 const DRAWS_MAX = 256
 /** Segments of flushed tables that are freed before any key is evicted: about a millisecond's work. */
 const RECLAIM_SLICES = 16
@@ -166,7 +167,7 @@ export class Eviction {
   private evictKey(candidate: Candidate, volatile: boolean): boolean {
     const db = this.keyspace.databases[candidate.db]!
     const ref = db.table.peek(candidate.key, 0, candidate.length)
-    if (ref === 0 || db.table.isHidden(ref)) return false
+    if (ref === 0 || isInTransit(db, this.keyspace.state, ref)) return false
     if (volatile && (db.records.word0(ref) & EXPIRES) === 0) return false
     db.writeRecord(ref)
     this.remove(db)
@@ -185,10 +186,11 @@ export class Eviction {
 
   private draw(db: Database, volatile: boolean): number {
     const { random } = this
-    if (!volatile) return db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
-    for (let tries = 0; tries < DRAWS_MAX && db.expires.count > 0; tries++) {
-      const ref = db.expires.at(random.below(db.expires.count))
-      if (!db.table.isHidden(ref)) return ref
+    for (let tries = 0; tries < DRAWS_MAX && (!volatile || db.expires.count > 0); tries++) {
+      const ref = volatile
+        ? db.expires.at(random.below(db.expires.count))
+        : db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
+      if (ref === 0 || !isInTransit(db, this.keyspace.state, ref)) return ref
     }
     return 0
   }

@@ -78,7 +78,7 @@ export class ExpireCycle {
     let ttl = 0
     for (const end = Math.min(count, expires.count); drawn < end && expires.count > 0; drawn++) {
       const ref = expires.at(this.random.below(expires.count))
-      if (db.table.isHidden(ref)) continue
+      if (!db.mayExpire(ref)) continue
       const expireAt = records.expiry(ref)
       if (hasPassed(expireAt, now)) {
         stale++

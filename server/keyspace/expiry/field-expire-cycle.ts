@@ -60,8 +60,8 @@ export class FieldExpireCycle {
     let fields = 0
     for (let n = 0; n < HASHES_PER_STEP && fields < FIELDS_PER_STEP; n++) {
       if (timedHashes.count === 0 || !hasPassed(timedHashes.time(0), now)) return false
-      // A hidden hash is looked at again later.
-      if (db.table.isHidden(timedHashes.ref(0))) timedHashes.update(timedHashes.ref(0), now + HIDDEN_MS)
+      // A hash that is moving to or from another server is looked at again later.
+      if (!db.mayExpire(timedHashes.ref(0))) timedHashes.update(timedHashes.ref(0), now + HIDDEN_MS)
       else fields += this.visit(db, timedHashes.ref(0))
     }
     return true

@@ -4,7 +4,7 @@
  * hash stores its own slot in its value; -1 when it is not in the index, because none of its fields expires
  * any more.
  *
- * The time in the index is never later than the hash's own, unless the hash is in a hidden slot. It may be
+ * The time in the index is never later than the hash's own, unless the hash is `isInTransit`. It may be
  * earlier (0 for a hash that has just come into the database) and is corrected when the hash reaches the top,
  * so most changes of a hash cost nothing here.
  */
