@@ -29,6 +29,8 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
   readonly importing = new Map<number, Node>()
   /** The nodes of other shards that have keys of a slot after an accepted loss (`core/strays.ts`). */
   strayHolders: ReadonlyMap<number, readonly Node[]> = new Map()
+  /** After an accepted loss here: the slots of which another shard has got keys by MIGRATE. */
+  arrivingElsewhere: ReadonlySet<number> = new Set()
   /** 1 for each slot that we own and that is wholly here: if `isUp`, its requests need no other check. */
   readonly settled = new Uint8Array(SLOT_COUNT)
   /**
@@ -112,9 +114,16 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
     for (const slot of slots) this.changed(slot)
   }
 
+  setArrivingElsewhere(arriving: ReadonlySet<number>): void {
+    const slots = this.arrivingElsewhere.symmetricDifference(arriving)
+    this.arrivingElsewhere = arriving
+    for (const slot of slots) this.changed(slot)
+  }
+
   private changed(slot: number): void {
     const isOurs = this.owners[slot] === this.myself
-    this.settled[slot] = isOurs && !this.isOpen(slot) && !this.strayHolders.has(slot) ? 1 : 0
+    const isWhole = !this.strayHolders.has(slot) && !this.arrivingElsewhere.has(slot)
+    this.settled[slot] = isOurs && !this.isOpen(slot) && isWhole ? 1 : 0
     this.version++
   }
 }

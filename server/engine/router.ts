@@ -9,6 +9,7 @@ import type { CallTimer } from './call-timer.ts'
 
 export interface Router {
   readonly stats: SlotMeter
+  readonly openSlots: KeyCopies
   /** For the short path: the request has no keys, or their slot is ours and at rest. */
   serves(entry: CommandEntry, args: Args): boolean
   /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
@@ -17,6 +18,18 @@ export interface Router {
   endOfRun(slot: number): number
   /** The error for a command that a script calls, without its code; or null. */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
+}
+
+/** What is known about the two copies that a key may have while its slot moves key by key. */
+export interface KeyCopies {
+  /** At the target: a client has written or deleted it here, so a copy that arrives now is older. */
+  hasNewer(key: Uint8Array): boolean
+  /** At the source: if the target has it too, that copy is at least as new. */
+  mayBeOlder(key: Uint8Array): boolean
+  /** Runs the change by which a key arrives or leaves, which is no write of a client. */
+  move(key: Uint8Array, change: () => void): void
+  /** Runs CLUSTER SETSLOT. */
+  setSlot(slot: number, change: () => void): void
 }
 
 /** A running script, as far as routing needs it. */

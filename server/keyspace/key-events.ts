@@ -53,7 +53,8 @@ const WATCHED = 1 << 26
 const NOTIFIED = 1 << 27
 const TRACKED = 1 << 28
 const STAMPED = 1 << 29
-const CHANGES = WATCHED | NOTIFIED | TRACKED | STAMPED
+const WRITTEN = 1 << 30
+const CHANGES = WATCHED | NOTIFIED | TRACKED | STAMPED | WRITTEN
 
 /** Logs changes of keys that no command made. */
 export interface KeyLog {
@@ -81,6 +82,9 @@ export interface KeyNotices {
 
 /** Sets the clock of a key that a command has changed. */
 type Stamp = (db: number, buf: Uint8Array, off: number, len: number) => void
+
+/** Hears of a key that a command has changed. */
+type WriteWatch = (buf: Uint8Array, off: number, len: number) => void
 
 /** Hears of a new key, whose name is at `buf[off]`. */
 type NameWatch = (buf: Uint8Array, off: number) => void
@@ -121,6 +125,7 @@ export class KeyEvents {
   nameLength: number
   nameWatch: NameWatch | null
   private stamp: Stamp | null
+  private writeWatch: WriteWatch | null
   /** Number of waiting clients for each bit of `wanted`. */
   private readonly counts: Int32Array
   /** Inside `asOneFlush`. */
@@ -139,6 +144,7 @@ export class KeyEvents {
     this.nameLength = -1
     this.nameWatch = null
     this.stamp = null
+    this.writeWatch = null
     this.counts = new Int32Array(SHIFTS.lost + 8)
     this.merging = false
   }
@@ -167,6 +173,11 @@ export class KeyEvents {
   setStamp(stamp: Stamp | null): void {
     this.stamp = stamp
     this.want(STAMPED, stamp !== null)
+  }
+
+  setWriteWatch(watch: WriteWatch | null): void {
+    this.writeWatch = watch
+    this.want(WRITTEN, watch !== null)
   }
 
   /** Sets the function that hears of each new key whose name has this length, before it is logged. */
@@ -312,6 +323,7 @@ export class KeyEvents {
   /** Like `changed`, where Redis sends no notification. */
   touched(db: number, buf: Uint8Array, off: number, len: number, byCommand = true): void {
     if ((this.wanted & STAMPED) !== 0 && byCommand) this.stamp!(db, buf, off, len)
+    if ((this.wanted & WRITTEN) !== 0 && byCommand) this.writeWatch!(buf, off, len)
     if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, buf, off, len)
     if ((this.wanted & TRACKED) === 0 || this.conceals?.('invalidate', buf, off, len)) return
     this.tracking!.touch(latin1(buf, off, len), byCommand)

@@ -27,6 +27,8 @@ export type Parcel = {
   payload: Uint8Array
   /** Wall-clock ms, or -1. */
   expireAt: number
+  /** A copy that the target has already stays, and the key then counts as arrived. */
+  mayBeOlder: boolean
 }
 
 type MigrationRequest = {
@@ -162,7 +164,9 @@ export class Migrations {
       db.remove()
       words.push(key)
       server.dirty++
-      server.keyspace.state.events.changed(index, key, 0, key.length, 'g', 'del')
+      const announce = (): void => server.keyspace.state.events.changed(index, key, 0, key.length, 'g', 'del')
+      if (server.router === null) announce()
+      else server.router.openSlots.move(key, announce)
     }
     if (words.length > 0) engine.propagation.deleted(index, words, false)
   }
@@ -235,7 +239,7 @@ class Migration {
       const { key, payload, expireAt } = parcel
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
       const words = [asking ? 'RESTORE-ASKING' : 'RESTORE', key, String(ttl), payload]
-      this.ask(parcel, replace ? [...words, 'REPLACE'] : words)
+      this.ask(parcel, replace && !parcel.mayBeOlder ? [...words, 'REPLACE'] : words)
     }
     this.sent = true
     this.unsent = target.client.unsentBytes
@@ -248,7 +252,7 @@ class Migration {
   }
 
   private replied(parcel: Parcel | null, reply: Reply): void {
-    const failed = isError(reply)
+    const failed = isError(reply) && !(parcel?.mayBeOlder && reply.error.startsWith('BUSYKEY'))
     if (failed) this.refusal ??= reply.error
     if (parcel === null) this.preludeFailed ||= failed
     else if (!failed && !this.preludeFailed) this.arrived.push(parcel)

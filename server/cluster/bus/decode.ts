@@ -167,6 +167,7 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   else if (type === ExtensionType.registers) into.registers = text
   else if (type === ExtensionType.reminder) into.reminder = text
   else if (type === ExtensionType.strays) into.strays = text
+  else if (type === ExtensionType.arriving) into.arriving = text
   else if (type === ExtensionType.backupSuffix && /^(\.[0-9a-f]{8})?$/.test(text)) into.backupSuffix = text
   else if (type === ExtensionType.shardId && isNodeId(id)) into.shardId = id
   else if (type === ExtensionType.clientIpv4 && isIpv4(text)) into.clientIpv4 = text

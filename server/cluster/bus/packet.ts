@@ -129,8 +129,9 @@ export interface Extensions {
   backupSuffix?: string
   /** Only to a node that has said `HoldfastFlag.lost`. */
   reminder?: string
-  /** Only to Holdfast; see `core/strays.ts`. */
+  /** These two only to Holdfast; see `core/strays.ts`. */
   strays?: string
+  arriving?: string
 }
 
 export interface Heartbeat {
@@ -236,6 +237,7 @@ export const ExtensionType = {
   backupSuffix: HOLDFAST_MARK + 2,
   reminder: HOLDFAST_MARK + 3,
   strays: HOLDFAST_MARK + 4,
+  arriving: HOLDFAST_MARK + 5,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

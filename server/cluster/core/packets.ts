@@ -91,6 +91,7 @@ export function sendHeartbeat(
   if (!link.isInbound && node!.claim?.holdfastFlags != null) {
     if (node!.primary === state.myself) extensions.openSlots = openSlotsOf(state)
     if (state.strays.own !== '') extensions.strays = state.strays.own
+    if (state.arriving.own !== '') extensions.arriving = state.arriving.own
   }
   if (lacksRegisters(state, node)) extensions.registers = registersOf(state).text
   else if (node === null && state.usesRegisters && link.digest >= Digest.waiting)

@@ -161,7 +161,7 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
       hearPrimary(state, header)
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
-    if (link.isInbound) hearStrays(state, sender, packet.extensions.strays)
+    if (link.isInbound) hearStrays(state, sender, packet.extensions)
     const wasUnsure = !sender.readsExtensions
     hearExtensions(state, sender, header, packet.extensions)
     // Our first PING had no extensions. A replica must not be promoted before it has its shard's ID.

@@ -193,6 +193,8 @@ export interface Facts {
   primaryLostData(): boolean
   keys(): number
   keysInSlot(slot: number): number
+  /** The importing slots of which MIGRATE has brought keys to our sync set, in ascending order. */
+  arrivingSlots(): number[]
 }
 
 /** The atomic slot migrations that neither end can call off alone. */
@@ -285,6 +287,8 @@ export class ClusterState {
   caller: Place | null = null
   /** See `strays.ts`: what we tell, what others have told by their IDs, and what the router has of that. */
   readonly strays = { own: '', told: new Map<string, string>(), applied: '' }
+  /** The same for the slots of which a target has got keys. */
+  readonly arriving = { own: '', told: new Map<string, string>() }
   /** By shard: the generation of our sync set when we last heard a leader there that had no strays. */
   readonly strayFreeIn = new Map<string, number>()
   /** Every node is to get a PONG at the end of this step. */

@@ -5,8 +5,11 @@
  *
  * The owner's shard may accept its loss first. So members without a leader tell their strays too, as
  * tentative ones, which count only in a shard that has accepted a loss, and has not heard their leader since.
+ *
+ * The loss can also undo that the source has opened a slot. So a target names the slots of which it has got
+ * keys, and an owner that has accepted a loss takes these for open.
  */
-import { HoldfastFlag } from '../bus/packet.ts'
+import { type Extensions, HoldfastFlag } from '../bus/packet.ts'
 import { formatRanges, parseRanges } from '../slot-ranges.ts'
 import { primaryOfShard } from './ownership/registers.ts'
 import type { ClusterState, Member } from './state.ts'
@@ -28,10 +31,14 @@ export function findStrays(state: ClusterState): void {
   const text = (isLeaderless && slots.length > 0 ? TENTATIVE : '') + formatRanges(slots)
   state.hasNews ||= text !== strays.own
   strays.own = text
+  state.arriving.own = formatRanges(myself.isPrimary ? facts.arrivingSlots() : [])
 }
 
-export function hearStrays(state: ClusterState, sender: Member, text: string | undefined): void {
-  const { facts, strayFreeIn, strays } = state
+export function hearStrays(state: ClusterState, sender: Member, extensions: Extensions): void {
+  const { arriving, facts, strayFreeIn, strays } = state
+  const { strays: text } = extensions
+  if (extensions.arriving === undefined) arriving.told.delete(sender.id)
+  else arriving.told.set(sender.id, extensions.arriving)
   if (text === undefined && isInCharge(sender)) strayFreeIn.set(sender.shardId, facts.syncSet.generation)
   if (text === undefined) strays.told.delete(sender.id)
   else strays.told.set(sender.id, text)
@@ -40,6 +47,7 @@ export function hearStrays(state: ClusterState, sender: Member, text: string | u
 /** After each event: tells the router what counts of that. */
 export function applyStrays(state: ClusterState): void {
   const { members, strays, topology } = state
+  applyArriving(state)
   if (strays.told.size === 0 && strays.applied === '') return
   for (const id of strays.told.keys()) if (!members.has(id)) strays.told.delete(id)
   const counting = [...strays.told].filter(([id, text]) => counts(state, members.get(id)!, text))
@@ -50,6 +58,19 @@ export function applyStrays(state: ClusterState): void {
     for (const slot of parseRanges(text.replace(TENTATIVE, '')) ?? [])
       holders.set(slot, [...(holders.get(slot) ?? []), members.get(id)!])
   topology.setStrayHolders(holders)
+}
+
+function applyArriving(state: ClusterState): void {
+  const { arriving, facts, members, myself, topology } = state
+  if (arriving.told.size + topology.arrivingElsewhere.size === 0) return
+  const slots: number[] = []
+  for (const [id, text] of arriving.told) {
+    const target = members.get(id)
+    if (target === undefined) arriving.told.delete(id)
+    else if (facts.syncSet.generation > 1 && target.shardId !== myself.shardId)
+      if (primaryOfShard(state, target.shardId) === target) slots.push(...(parseRanges(text) ?? []))
+  }
+  topology.setArrivingElsewhere(new Set(slots))
 }
 
 function counts(state: ClusterState, holder: Member, text: string): boolean {

@@ -23,6 +23,7 @@ import { usesIpv6, usesTls } from '../client-network.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { whereIs } from '../core/advice.ts'
 import type { Topology } from '../topology.ts'
+import { OpenSlots } from './open-slots.ts'
 import { SlotStats } from './slot-stats.ts'
 
 const clusterErrors = {
@@ -39,6 +40,7 @@ const { asked, master, multi, readsReplica } = clientState
 export class SlotRouter implements Router {
   readonly topology: Topology
   readonly stats: SlotStats
+  readonly openSlots: OpenSlots
   /** The slot of the request that `route` has looked at last, or `NO_SLOT`. */
   private slot: number
   private readonly server: Server
@@ -47,6 +49,7 @@ export class SlotRouter implements Router {
     this.server = server
     this.topology = topology
     this.stats = new SlotStats(server)
+    this.openSlots = new OpenSlots(server, topology)
     this.slot = NO_SLOT
   }
 
@@ -92,6 +95,9 @@ export class SlotRouter implements Router {
     // RESTORE-ASKING may be bringing that very key.
     if (here && holder !== undefined && (flags & flagBit.asking) === 0 && this.presence(requests).missing)
       return strayed(whereIs(holder))
+    // Our copy may be older than the target's, and a write to it would be dropped when the slot moves on.
+    if (here && !channels && this.openSlots.isInDoubt(slot) && (!target || this.presence(requests).present))
+      return strayed(whereIs(topology.myself))
     if (target !== undefined) {
       // EXEC decides for all keys. After an ASK for one, the client would write the others at the target too,
       // where a failed MIGRATE may have left their copies.

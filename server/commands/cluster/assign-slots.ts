@@ -59,6 +59,11 @@ export function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
     if (readTimeoutMs(ctx, args, argc + 1) < 0) return
   }
   if (ctx.node.slotMigrations!.holds(slot)) return reply.error(beingMoved(slot))
+  ctx.server.router!.openSlots.setSlot(slot, () => changeSlot(ctx, args, argc, cluster, slot))
+}
+
+function changeSlot(ctx: NodeContext, args: Args, argc: number, cluster: Cluster, slot: number): void {
+  const { reply } = ctx
   if (argc === 4 && args.is(3, 'STABLE')) change(ctx, cluster, 'closeSlot', slot)
   else if (argc !== 5) reply.error(INVALID_ACTION)
   else if (args.is(3, 'MIGRATING')) change(ctx, cluster, 'openSlot', slot, 'migrating', readId(args, 4))

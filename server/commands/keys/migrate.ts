@@ -106,7 +106,11 @@ function readOptions(args: Args): Options | string {
 }
 
 /** Serialises the keys that exist; looking for them counts as reading. */
-function pack({ db, values, server }: NodeContext, args: Args, { firstKey, keyCount }: Options): Parcel[] {
+function pack(
+  { db, values, server }: NodeContext,
+  args: Args,
+  { copy, firstKey, keyCount }: Options,
+): Parcel[] {
   const compression = server.store.bool('rdbcompression')
   const parcels: Parcel[] = []
   for (let i = firstKey; i < firstKey + keyCount; i++) {
@@ -115,6 +119,7 @@ function pack({ db, values, server }: NodeContext, args: Args, { firstKey, keyCo
       key: args.bytes(i),
       payload: dumpValue(values, db, compression, fileTarget(server)),
       expireAt: db.records.expireAt,
+      mayBeOlder: !copy && server.router?.openSlots.mayBeOlder(args.view(i)) === true,
     })
   }
   return parcels

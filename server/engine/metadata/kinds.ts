@@ -13,6 +13,7 @@ interface KindRow {
 export type Kind =
   | 'migration'
   | 'slots'
+  | 'open-slot'
   | 'backup-slots'
   | 'backup-config'
   | 'backup-term'
@@ -39,6 +40,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   migration: { version: 1, isOfShard: true },
   /** server/cluster/migration/outcomes.ts */
   slots: { version: 1, isOfShard: true },
+  /** server/cluster/routing/open-slots.ts */
+  'open-slot': { version: 1, isOfShard: true },
   /** server/backup/slot-claim.ts */
   'backup-slots': { version: 1, isOfShard: true },
   /** server/backup/own-config.ts */

@@ -24,6 +24,7 @@ import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
 import type { Routed } from '../../engine/above.ts'
+import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -94,6 +95,11 @@ export class ClusterMode implements BusPort {
     this.role.isReadyToLead = parts.isReadyToLead
     this.migrations = createSlotMigrations(parts, cluster, this.shard)
     this.role.migrations = this.migrations
+    const { openSlots } = router
+    openSlots.syncSet = this.shard
+    openSlots.mayLog = () => mayAppend(server) && this.shard.mayTakeEpoch()
+    this.role.arrivingSlots = () => openSlots.arriving
+    parts.cron.listeners.push(() => openSlots.prune())
     hideMovingSlots(server, cluster.topology, replication)
     this.proxyViews = new ProxyViews(server, cluster, () => parts.deployment.id)
     parts.cron.listeners.push(watchForLostMessages(server, cluster))

@@ -26,6 +26,7 @@ export class Role implements Facts {
   cluster!: Cluster
   migrations!: MigrationFacts
   isReadyToLead!: () => boolean
+  arrivingSlots!: () => number[]
   readonly syncSet: SyncSetFacts
   private readonly engine: Engine
   private readonly server: Server

@@ -1,0 +1,100 @@
+/* A slot moves key by key, both ends have some of its keys, and `fix` finishes the move. */
+import { expect, test } from 'vitest'
+import { recover } from '../../../cli/cluster/recover.ts'
+import { PORT } from '../cluster/shards.ts'
+import { useTool } from '../cluster/tool.ts'
+import { VirtualClient } from '../world/client.ts'
+import { isServing, KEY, Scene } from './scene.ts'
+
+const NAMES = ['rewritten', 'deleted', 'moved', 'failed', 'unmoved']
+const keyOf = (name: string): string => `{${KEY}}${name}`
+
+function start() {
+  const it = new Scene(2, ['quorum-writes receipt', 'cluster-require-full-coverage no'])
+  for (const name of NAMES) it.demand(it.a[0], `SET ${keyOf(name)} old`)
+  return {
+    it,
+    migrate: (options: string, ...names: string[]) =>
+      it.demand(
+        it.owner(KEY)!,
+        `MIGRATE ${it.b[0].host} ${PORT}  0 5000 ${options} ${names.map(keyOf).join(' ')}`,
+      ),
+    atTarget(line: string): string | null {
+      const client = new VirtualClient(it.world, it.b[0].host)
+      client.ask('ASKING')
+      return client.ask(line)
+    },
+    /** The third node of the source's shard gets no further write. */
+    stopThird(): void {
+      it.world.run(500)
+      it.a[2].kill()
+    },
+    /** The other two go for good. */
+    acceptLoss(): void {
+      for (const server of it.a.slice(0, 2)) server.kill()
+      it.a[2].boot()
+      it.world.run(3000)
+      it.demand(it.a[2], 'QUORUM ACCEPT-LOSS')
+      it.until(() => isServing(it.a[2]))
+    },
+    async valuesAfterFix(): Promise<string[]> {
+      await useTool(it, cluster => recover(cluster, []))
+      it.world.run(500)
+      expect(it.b.map(({ node }) => node.server.metadata.count('open-slot'))).toEqual([0, 0, 0])
+      return NAMES.map(name => it.ask(it.b[0], `GET ${keyOf(name)}`)!.replace(/^\$\d+\r\n/, ''))
+    },
+  }
+}
+
+test.each([
+  ['the moves', true],
+  ['even the opening of the slot', false],
+])('no newer copy is overwritten after an accepted loss has undone %s', async (_, staysOpen) => {
+  const { acceptLoss, atTarget, it, migrate, stopThird, valuesAfterFix } = start()
+  if (!staysOpen) stopThird()
+  it.openSlot()
+  // As after a MIGRATE whose reply was lost.
+  migrate('COPY KEYS', 'failed')
+  it.demand(it.a[0], `SET ${keyOf('failed')} new`)
+  if (staysOpen) stopThird()
+  it.demand(it.a[0], `SET ${keyOf('moved')} new`)
+  migrate('KEYS', 'rewritten', 'deleted', 'moved')
+  expect([atTarget(`SET ${keyOf('rewritten')} new`), atTarget(`DEL ${keyOf('deleted')}`)]).toEqual([
+    '+OK',
+    ':1',
+  ])
+  acceptLoss()
+  const answers = [`GET ${keyOf('rewritten')}`, `APPEND ${keyOf('moved')} er`].map(line =>
+    it.ask(it.a[2], line),
+  )
+  expect(await valuesAfterFix()).toEqual(['new', '$-1', 'new', staysOpen ? 'new' : 'old', 'old'])
+  expect(answers).toEqual(answers.map(() => expect.stringMatching(/^-TRYAGAIN .*"holdfast cluster fix 10\./)))
+})
+
+test('a slot that is opened after an accepted loss is served, and its source has the copy that counts', async () => {
+  const { acceptLoss, it, migrate, stopThird, valuesAfterFix } = start()
+  stopThird()
+  acceptLoss()
+  it.world.run(3000)
+  it.a[0] = it.a[2]
+  it.openSlot()
+  it.demand(it.a[0], `SET ${keyOf('moved')} new`)
+  migrate('COPY KEYS', 'failed')
+  it.world.run(1000)
+  it.demand(it.a[0], `SET ${keyOf('failed')} new`)
+  expect(await valuesAfterFix()).toEqual(['old', 'old', 'new', 'new', 'old'])
+})
+
+test('a late copy overwrites no write at the target, also after a failover there', async () => {
+  const { atTarget, it, migrate, valuesAfterFix } = start()
+  it.openSlot()
+  const payload = it.ask(it.a[0], `DUMP ${keyOf('rewritten')}`)!.replace(/^\$\d+\r\n/, '')
+  migrate('KEYS', 'rewritten', 'deleted')
+  atTarget(`SET ${keyOf('rewritten')} new`)
+  atTarget(`DEL ${keyOf('deleted')}`)
+  it.elect(it.b[1])
+  it.b.push(it.b.shift()!)
+  for (const name of ['rewritten', 'deleted'])
+    expect(atTarget(`RESTORE-ASKING ${keyOf(name)} 0 ${payload} REPLACE`)).toBe('+OK')
+  expect(await valuesAfterFix()).toEqual(['new', '$-1', 'old', 'old', 'old'])
+})
