@@ -1,8 +1,12 @@
-/** Makes the gates treat a shared change like a write: it waits for the data, a pause, a lease, a quorum. */
+/**
+ * Makes the gates treat a shared change like a write: it waits for the data, a handover, a lease, a quorum.
+ * As on a single server, it does not wait for CLIENT PAUSE WRITE.
+ */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { isShared } from '../config/shared-directives.ts'
+import { LEAVES_KEYS } from '../engine/admission/demands.ts'
 import type { Server } from '../engine/server.ts'
 
 const NAME_MAX = 64
@@ -12,8 +16,11 @@ export function demandsOfChange(server: Server, entry: CommandEntry, args: Args)
   if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return undefined
   const { clients, keyspace, pauses } = server
   // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
-  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.until !== 0)
-  return (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) | (waits ? flagBit.may_replicate : 0)
+  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.holdsOffset)
+  return (
+    (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) |
+    (waits ? flagBit.may_replicate | LEAVES_KEYS : 0)
+  )
 }
 
 function isChange({ name }: CommandEntry, args: Args): boolean {

@@ -19,6 +19,7 @@ import { WITHHELD } from '../damage.ts'
 import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { needOf } from './arena-room.ts'
+import { LEAVES_KEYS } from './demands.ts'
 
 /** A proxy before shards sends these for its client. They reach no data, and anybody may run RESET. */
 const OF_PROXY = new Set(['asking', 'discard', 'unwatch'])
@@ -198,9 +199,9 @@ export class Checks {
     if (pauses.until === 0 || client.has(FED | clientState.master)) return false
     if (pauses.all) return true
     // Departs from Redis: a sentinel's PINGs would wait behind its hello, and it would replace this server.
-    if (entry.name === 'publish' && isHelloChannel(args, 1))
-      return pauses.has('failover') || pauses.has('shutdown')
-    return (flags & (flagBit.write | flagBit.may_replicate)) !== 0
+    if (entry.name === 'publish' && isHelloChannel(args, 1)) return pauses.holdsOffset
+    if ((flags & (flagBit.write | flagBit.may_replicate)) === 0) return false
+    return (flags & LEAVES_KEYS) === 0 || pauses.holdsOffset
   }
 
   /** Whether the request has to wait for keys that MIGRATE is moving to another server. */

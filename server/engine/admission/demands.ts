@@ -8,6 +8,10 @@ import type { Client, Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 
+/** Beside `may_replicate`: the request logs only users, settings or scripts, and changes no key. */
+export const LEAVES_KEYS: number = 1 << 28
+
+const LOGS = flagBit.write | flagBit.may_replicate
 /** EXEC has these flags if any queued command has them. */
 const ANY =
   flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.denyoom | flagBit.no_mandatory_keys
@@ -27,10 +31,12 @@ export function demandsOf(client: Client, entry: CommandEntry, args: Args, own: 
 function demandsOfAll(exec: number, queue: readonly Queued[], own: OwnDemands): number {
   let any = exec
   let all = exec
+  let leavesKeys = LEAVES_KEYS
   for (const { entry, args } of queue) {
     const flags = own(entry, args)
     any |= flags & ANY
     all &= flags
+    if ((flags & LOGS) !== 0) leavesKeys &= flags
   }
-  return (any & ~ALL) | (all & ALL)
+  return (any & ~ALL) | (all & ALL) | leavesKeys
 }

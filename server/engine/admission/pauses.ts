@@ -96,6 +96,11 @@ export class Pauses {
     return this.running.has(reason)
   }
 
+  /** Whether other servers are catching up with the end of the log, so that nothing may be added to it. */
+  get holdsOffset(): boolean {
+    return this.has('failover') || this.has('shutdown')
+  }
+
   /** How long the pauses still last. */
   get leftMs(): number {
     return Math.max(0, this.until - this.state.steadyNow)

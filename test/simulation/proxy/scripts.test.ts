@@ -37,8 +37,12 @@ test('nothing of a transaction runs if a failover has lost its script', () => {
 test('a script that cannot be copied now is not promised', () => {
   const it = start()
   it.ask(`EVAL ${SCRIPT} 0 0`)
-  const client = it.connect('CLIENT PAUSE 100 WRITE')
+  const client = it.connect('CLIENT PAUSE 60000 WRITE')
+  const { pauses } = it.servers[0].node.server
+  pauses.freeze(true)
   expect(client.ask(`SCRIPT EXISTS ${SHA}`)).toBe('*1\r\n:0')
+  pauses.freeze(false)
+  expect(client.ask(`SCRIPT EXISTS ${SHA}`)).toBe('*1\r\n:1')
 })
 
 test('the copies are bounded, and scripts that only EVAL has used displace none', () => {

@@ -416,3 +416,25 @@ test('proto-max-bulk-len does not limit the stream', () => {
   ask(a, `EVAL ${set} 0`)
   expect([ask(b, 'STRLEN k'), b.log.slice(lines)]).toEqual([':1100000', []])
 })
+
+test.each(['no', 'receipt'])('CLIENT PAUSE WRITE holds no user, setting or script (quorum %s)', mode => {
+  const { world, servers, a, b, ask } = scene(`quorum-writes ${mode}`)
+  const writer = connect(world, a)
+  ask(a, 'CLIENT PAUSE 600000 WRITE')
+  writer.send('SET k v')
+  const sha = ask(a, 'SCRIPT LOAD return(7)')!.slice(-40)
+  expect([
+    ask(a, 'CONFIG SET timeout 500'),
+    ask(b, 'ACL SETUSER shop on'),
+    ask(a, 'MULTI', 'CONFIG SET maxmemory 1gb', 'GET k', 'EXEC'),
+    ask(b, `SCRIPT EXISTS ${sha}`),
+  ]).toEqual(['+OK', '+OK', '*2\r\n+OK\r\n$-1', '*1\r\n:1'])
+  expect([settingOf(servers, 'timeout'), knows(servers, 'shop')]).toEqual([
+    Array(3).fill('500'),
+    Array(3).fill(true),
+  ])
+  const mixed = connect(world, a)
+  for (const line of ['MULTI', 'CONFIG SET timeout 600', 'SET other v', 'EXEC']) mixed.send(line)
+  world.run(1000)
+  expect([writer.replies, ask(a, 'DBSIZE'), settingOf([a], 'timeout')]).toEqual([[], ':0', ['500']])
+})
