@@ -1,6 +1,7 @@
 /**
- * The forms of a log line that are not JSON, and of its time. A line never contains a line break (Redis
- * writes them unchanged), so that a peer cannot forge log lines.
+ * The forms of a log line that are not JSON, and of its time. A line never contains a line break or
+ * another control character (Redis writes them unchanged), so that a peer or a script can neither forge log
+ * lines nor send commands to the terminal that shows them.
  */
 import type { RoleLetter, TimestampFormat } from '../../ports/log.ts'
 

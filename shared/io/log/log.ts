@@ -6,6 +6,7 @@
 import { createRequire } from 'node:module'
 import { isatty } from 'node:tty'
 import type { Logger } from 'pino'
+import { printable } from '../../bytes/printable.ts'
 import { readable } from '../../bytes/text.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import type { Log, LogFormat, LogLevel, RoleLetter, TimestampFormat } from '../../ports/log.ts'
@@ -156,7 +157,8 @@ export class ProcessLog implements Log {
   #write(level: LevelName, message: string, fields: Record<string, unknown> | undefined): void {
     if (!this.#shows(level)) return
     if (this.format === 'json' && this.#pino === null) this.#loadJson()
-    const text = readable(message)
+    // Each format has its own way with line breaks.
+    const text = printable(readable(message), '\t\r\n')
     const at = this.#now()
     const time = timestamp(at, this.timestamps)
     // Collectors that are set up for Valkey read `timestamp` and `message`.
@@ -165,7 +167,7 @@ export class ProcessLog implements Log {
       const line = this.format === 'logfmt' ? logfmtLine : redisLine
       this.#sink.write(line({ pid: this.#pid, role: this.#role(), time, level, text }))
     }
-    this.#syslog?.write(level, at, text)
+    this.#syslog?.write(level, at, printable(text, '\t'))
   }
 
   /** Whether lines are for people rather than for programs. */

@@ -104,6 +104,11 @@ test('a line break in the text cannot forge a line', () => {
   expect(lines()[0]).toContain('x\\r\\n1:M')
 })
 
+test.each(['legacy', 'logfmt', 'json'] as const)('no control character reaches a terminal, as %s', format => {
+  open({ format }).warning(`a\x1b[2J\x07\x7f${Buffer.from('\x9b\u202e é').toString('latin1')}`)
+  expect(lines()[0]).toMatch(/^[ -~]*a\\+x1b\[2J\\+x07\\+x7f\\+x9b\\+u202e é[ -~é]*$/)
+})
+
 test('the level changes at run time', () => {
   const log = open({ level: 'notice' })
   log.verbose('no')
