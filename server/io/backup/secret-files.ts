@@ -72,13 +72,19 @@ function filesIn(directory: string): Map<string, string> {
   return new Map(present.map(name => [name, linesOf(join(directory, name))[0]!]))
 }
 
-/** The section `[default]`, or the only one. */
+/** The section `[default]`, or the only one. A comment may follow a heading, or a value after a blank. */
 function profileIn(path: string): Map<string, string> {
   const profiles = new Map<string, Map<string, string>>()
   let profile = 'default'
-  for (const line of linesOf(path)) {
-    profile = /^\[ *(.*?) *\]$/.exec(line)?.[1] ?? profile
-    const [, name, , value] = /^(?:export +)?(\w+)[ \t]*=[ \t]*(["']?)(.*)\2$/.exec(line) ?? []
+  for (const [at, line] of linesOf(path).entries()) {
+    if (line.startsWith('[')) {
+      const heading = /^\[([^\]]*)\]/.exec(line)?.[1]
+      if (heading === undefined)
+        throw new StoreError(`Line ${at + 1} of ${path} begins with [ and lacks the ]`)
+      profile = trim(heading).replace(/^profile[ \t]+/, '')
+    }
+    const [, name, , value] =
+      /^(?:export +)?(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2(?:[ \t]+[#;].*)?$/.exec(line) ?? []
     if (name !== undefined) profiles.getOrInsert(profile, new Map()).set(upperCase(name), value!)
   }
   if (profiles.size > 1 && !profiles.has('default'))

@@ -60,8 +60,16 @@ test.each([
   '\ufeff[other]\r\naws_access_key_id=no\r\n[default]\r\naws_access_key_id = id \r\naws_secret_access_key = s/=',
   '# ours\nexport AWS_ACCESS_KEY_ID="id"\nAWS_SECRET_ACCESS_KEY=\'s/=\'\n',
   Buffer.from('\ufeff[only]\r\naws_access_key_id=id\r\naws_secret_access_key=s/=\r\n', 'utf16le'),
+  '[default] ; ours\naws_access_key_id=id # new\naws_secret_access_key="s/=" ; too\n[old] # note\naws_access_key_id=no',
+  '[\tprofile default ]\naws_access_key_id=id\naws_secret_access_key=s/=\n[profile old]#note\naws_access_key_id=no',
 ])('credentials as people save them, %#', content => {
   expect(saved(content, readCredentials)).toEqual({ accessKey: 'id', secretKey: 's/=', sessionToken: '' })
+})
+
+test('a heading of credentials that is cut short is refused', () => {
+  expect(() => saved('[default]\n[old\naws_access_key_id=no', readCredentials)).toThrow(
+    /^Line 2 of .* lacks the ]$/,
+  )
 })
 
 test('a key is the same however its file was saved, and a short one is refused without being shown', () => {
