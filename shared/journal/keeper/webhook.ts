@@ -14,13 +14,15 @@ const PAUSE_MAX_MS = 30_000
 /** Each process waits between this and twice as long for the one that has recorded an entry. */
 const TAKE_OVER_MS = 15_000
 const GIVE_UP_MS = 24 * 3_600_000
-/** After so many tries later entries may pass, in case the receiver refuses only this one. */
+/** After so many tries later entries may pass, in case the receiver fails only at this one. */
 const TRIES_IN_ORDER = 5
 /** So many failures in a row are a condition. */
 const FAILURES_MIN = 3
 /** The longest pause that a receiver can ask for. */
 const ASKED_MAX_MS = 3_600_000
 const REPEAT_MS = 60_000
+/** The receiver works, and does not take this message. Other statuses speak of the receiver or of the URL. */
+const REFUSAL = /^status (400|406|409|413|415|422)$/
 
 /** An entry without a mark. Times are monotonic ms. */
 interface Owed {
@@ -30,6 +32,8 @@ interface Owed {
   waitMs: number
   dueAt: number
   tries: number
+  /** The receiver has refused it, so no other entry waits for it. */
+  isRefused: boolean
 }
 
 interface WebhookParts extends Pick<JournalPorts, 'clock' | 'random' | 'log' | 'post'> {
@@ -55,6 +59,8 @@ export class Webhook {
   private isSending = false
   private failures = 0
   private notBefore = 0
+  /** The same for entries that were refused. */
+  private refusedNotBefore = 0
   private repeatAt = 0
 
   /** @param url a value of `journal-webhook` that has passed its check */
@@ -93,7 +99,7 @@ export class Webhook {
   /** The next message goes at once, and `problem` tells of that try. */
   startOver(): void {
     this.problem = ''
-    this.failures = this.notBefore = 0
+    this.failures = this.notBefore = this.refusedNotBefore = 0
   }
 
   /** Alertmanager resolves an alert that nobody repeats, and merges those of several senders. */
@@ -120,6 +126,8 @@ export class Webhook {
     return first === undefined || first.webhook === 'delivered' || SEVERITIES.indexOf(first.severity) >= least
   }
 
+  private readonly isRefused = ({ id }: JournalEntry): boolean => this.owed.get(id)?.isRefused === true
+
   private next(): Message | undefined {
     const { journal, now, owed } = this
     const { clock, node: self } = this.parts
@@ -129,7 +137,7 @@ export class Webhook {
     if (unmarked.length === 0 || now < this.notBefore) return undefined
     const routed = unmarked.map(entry => ({
       entry,
-      ...(this.isWanted(entry) ? routingOf(journal, entry, clock.wallMs()) : NEVER),
+      ...(this.isWanted(entry) ? routingOf(journal, entry, clock.wallMs(), this.isRefused) : NEVER),
     }))
     journal.merge(routed.filter(each => each.isMoot).map(({ entry }) => ({ ...entry, webhook: 'abandoned' })))
     for (const { entry, waitMs } of routed) {
@@ -139,16 +147,19 @@ export class Webhook {
         waitMs: 0,
         dueAt: now,
         tries: 0,
+        isRefused: false,
       })
       if (debt.waitMs !== waitMs) Object.assign(debt, { waitMs, dueAt: now + waitMs })
     }
     const isDue = ({ id, node }: JournalEntry): boolean => {
-      const { dueAt, since } = owed.get(id)!
+      const { dueAt, since, isRefused } = owed.get(id)!
+      if (isRefused && now < this.refusedNotBefore) return false
       // An entry that has waited for an earlier one need not wait for its node once more.
       const isOurs = node === self() || (this.takenOver.has(node) && now >= since + this.takeOverMs)
       return now >= (isOurs ? dueAt : Math.max(dueAt, this.progressAt.get(node) ?? 0) + this.takeOverMs)
     }
-    const round = ({ id }: JournalEntry): number => Math.floor(owed.get(id)!.tries / TRIES_IN_ORDER)
+    const round = (entry: JournalEntry): number =>
+      Math.floor(owed.get(entry.id)!.tries / (this.isRefused(entry) ? 1 : TRIES_IN_ORDER))
     const [entry] = unmarked.filter(isDue).sort((a, b) => round(a) - round(b))
     return entry && { entry, steps: routed.filter(each => each.carrier === entry).map(each => each.entry) }
   }
@@ -197,12 +208,21 @@ export class Webhook {
       this.takenOver.add(entry.node)
       // If it has a mark already, another process is at work too, and this one gives way.
       if (!journal.get(entry.id)?.webhook) for (const { id } of [entry, ...steps]) this.owed.delete(id)
+      // An earlier state of this alarm would now arrive after the later one.
+      const overtaken = journal.entries.filter(
+        each => each.condition && each.topic === entry.topic && each.order < entry.order && !each.webhook,
+      )
+      journal.merge(overtaken.filter(this.isRefused).map(each => ({ ...each, webhook: 'abandoned' })))
       return journal.merge([entry, ...steps].map(each => ({ ...each, webhook: 'delivered' })))
     }
-    this.owed.get(entry.id)!.tries++
+    const debt = this.owed.get(entry.id)!
+    debt.tries++
+    debt.isRefused = REFUSAL.test(problem)
     const pauseMs = Math.min(1000 * 2 ** this.failures++, PAUSE_MAX_MS)
     // Processes that fail together must not try again together.
-    this.notBefore = this.now + Math.max(askedMs, pauseMs - random.below(pauseMs / 2))
+    const againAt = this.now + Math.max(askedMs, pauseMs - random.below(pauseMs / 2))
+    if (debt.isRefused) this.refusedNotBefore = againAt
+    else this.notBefore = againAt
     const old = journal.entries.filter(
       ({ id, webhook }) => !webhook && this.now - (this.owed.get(id)?.since ?? Infinity) >= GIVE_UP_MS,
     )

@@ -40,7 +40,13 @@ export interface Routing {
 
 export const NEVER: Routing = { waitMs: Infinity, isMoot: true }
 
-export function routingOf(journal: Journal, entry: JournalEntry, wallMs: number): Routing {
+/** @param isRefused whether the receiver does not take an entry, so that waiting for it is of no use */
+export function routingOf(
+  journal: Journal,
+  entry: JournalEntry,
+  wallMs: number,
+  isRefused: (entry: JournalEntry) => boolean,
+): Routing {
   const { kind, topic, job } = entry
   if (job !== undefined && kind !== 'job') {
     const summary = summaryOf(journal.entries, entry)
@@ -58,7 +64,7 @@ export function routingOf(journal: Journal, entry: JournalEntry, wallMs: number)
     began === entry
       ? journal.entries.find(each => each.topic === topic && idAfter(topic, each.id) === entry.id)
       : began
-  const isEarly = previous !== undefined && previous.webhook === undefined
+  const isEarly = previous !== undefined && previous.webhook === undefined && !isRefused(previous)
   return ofIsolation(journal, began, wallMs) ?? { waitMs: isEarly ? Infinity : AGREE_MS }
 }
 

@@ -194,6 +194,30 @@ test('a refused event holds up no other for long, and is given up after a day', 
   expect(receiver.tried).toHaveLength(26)
 })
 
+test('refused events do not delay the next alarm, not even one of their own', () => {
+  let isPicky = true
+  const receiver = newReceiver(({ topic, condition }) => topic.startsWith('bad') || (isPicky && !!condition))
+  const a = member('a')
+  const webhook = a.webhook(receiver)
+  const work = (seconds: number) => {
+    for (let s = 0; s < seconds; s++, a.pass(1000)) webhook.work()
+  }
+  for (const text of ['bad 1', 'bad 2', 'bad 3']) a.say(text)
+  a.suffers('warning')
+  work(10)
+  a.suffers(undefined, 40)
+  work(60)
+  expect([webhook.isFailing, receiver.tried.length < 20]).toEqual([true, true])
+  a.suffers('warning')
+  work(1)
+  isPicky = false
+  work(2)
+  expect(receiver.taken.map(({ condition }) => condition.state).at(-1)).toBe('began')
+  const count = receiver.taken.length
+  work(300)
+  expect(receiver.taken).toHaveLength(count)
+})
+
 test('another process sends only what the first has left', () => {
   const receiver = newReceiver()
   const [a, b] = [member('a'), member('b')]
