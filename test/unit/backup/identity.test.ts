@@ -35,6 +35,21 @@ describe.each(['web-identity', 'pod-identity'])('%s', auth => {
     return `<Credentials>${elements.map(([name, text]) => `<${name}>${text}</${name}>`).join('')}</Credentials>`
   }
 
+  test('the store and Amazon are reached through http_proxy, and the agent of the pod is not', async () => {
+    const issuer = await issuerThat((response, count) => response.end(issued(count)))
+    const store = await mockHttp(response => response.end('direct'))
+    const proxy = await mockHttp(response =>
+      response.end(response.req.method === 'POST' ? issued(1) : 'proxied'),
+    )
+    vi.stubEnv('http_proxy', proxy.endpoint)
+    vi.stubEnv('no_proxy', 'other.invalid')
+    const get = async () => String(await new S3Store({ ...store.options, auth }).get('a'))
+    expect([await get(), issuer.seen.length]).toEqual(['proxied', auth === 'pod-identity' ? 1 : 0])
+    expect(proxy.seen.at(-1).url).toBe(`${store.endpoint}/shop/one/a`)
+    vi.stubEnv('no_proxy', '127.0.0.0/8')
+    expect(await get()).toBe('direct')
+  })
+
   test('is used only if asked for, is renewed early with the new token, and outlasts its issuer', async () => {
     const issuer = await issuerThat((response, count) =>
       count < 3 ? response.end(issued(count)) : refuse(response, 503, 'Down'),

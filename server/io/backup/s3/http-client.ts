@@ -8,6 +8,7 @@
  */
 import http from 'node:http'
 import https from 'node:https'
+import { proxyEnvFor } from '../../../../shared/io/net/http-proxy.ts'
 import { StoreError } from '../../../backup/store.ts'
 import { TransientError } from '../object-store.ts'
 import { Patience, type Watch } from '../patience.ts'
@@ -26,6 +27,8 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>
   readonly body?: Uint8Array
   readonly answerBytesMax?: number
+  /** It goes to this machine's own agent, so never through a proxy. */
+  readonly isLocal?: boolean
 }
 
 export interface HttpAnswer {
@@ -55,7 +58,8 @@ export class HttpClient {
     const protocol = url.protocol === 'https:' ? https : http
     const headers = { ...asked.headers, ...(body && { 'content-length': body.length }) }
     const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>()
-    const request = protocol.request(url, { method, headers, signal: this.signal })
+    const agent = agentFor(asked, peer)
+    const request = protocol.request(url, { method, headers, agent, signal: this.signal })
     const over = new AbortController()
     let copy: Promise<unknown> | null = null
     let success: 'answered' | 'overtaken' = 'answered'
@@ -86,11 +90,29 @@ export class HttpClient {
       watch.end('failed')
       request.destroy()
       // The idle connections have probably met the same fate.
-      for (const socket of Object.values(protocol.globalAgent.freeSockets).flat()) socket?.destroy()
+      for (const socket of Object.values(agent.freeSockets).flat()) socket?.destroy()
       throw explain(peer, error as Error)
     } finally {
       over.abort()
     }
+  }
+}
+
+/** By protocol and settings, so that connections through a proxy are used again. */
+const proxyAgents = new Map<string, http.Agent>()
+
+function agentFor({ url, isLocal }: HttpRequest, peer: string): http.Agent {
+  const { Agent, globalAgent } = url.protocol === 'https:' ? https : http
+  const proxyEnv = isLocal ? undefined : proxyEnvFor(url)
+  if (proxyEnv === undefined) return globalAgent
+  try {
+    return proxyAgents.getOrInsertComputed(
+      url.protocol + JSON.stringify(proxyEnv),
+      () => new Agent({ keepAlive: true, timeout: SILENCE_MS_MAX, proxyEnv }),
+    )
+  } catch {
+    // Node's message would quote the URL, which may have a password.
+    throw new StoreError(`Cannot reach ${peer}: ${url.protocol.slice(0, -1)}_proxy is not the URL of a proxy`)
   }
 }
 

@@ -58,6 +58,7 @@ const sts: Issuer = {
 const podAgent: Issuer = {
   request: () => ({
     method: 'GET',
+    isLocal: true,
     url: urlIn('AWS_CONTAINER_CREDENTIALS_FULL_URI'),
     headers: { authorization: readToken(variable('AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE')) },
   }),
