@@ -157,8 +157,8 @@ async function load<H extends Helpers>(
 }
 
 /**
- * The first shard that is flushed drops the indexes of all, so those that are flushed later lack them at
- * their points. Of two definitions with one name, that of `earlier` stays.
+ * A flush at the URL, or by release 0.6.0, drops the indexes of all shards, so those that are flushed later
+ * lack them at their points. Of two definitions with one name, that of `earlier` stays.
  */
 function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): Entry[] {
   const keyOf = ({ kind, name }: Entry): string => `${kind} ${name}`

@@ -21,3 +21,13 @@ export function noteFlush({ node, server }: NodeContext, db: number, keys: numbe
   const undoMs = node.backups?.noteFlush(db, keys) ?? 0
   server.journal?.flushes(db, keys, undoMs)
 }
+
+/** Runs a flush of database 0 and replies. The indexes go too, unless other shards still need them. */
+export function flushWithIndexes(ctx: NodeContext, args: Args, empty: () => void): void {
+  const { clusterSearch, search } = ctx.node
+  const isPartial = clusterSearch?.isPartialFlush(ctx) === true
+  if (!isPartial) search.dropAll()
+  empty()
+  if (isPartial) clusterSearch.finishFlush(ctx, args)
+  else ctx.reply.ok()
+}

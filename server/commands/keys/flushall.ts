@@ -1,6 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { noteFlush, readFlushMode } from './flush.ts'
+import { flushWithIndexes, noteFlush, readFlushMode } from './flush.ts'
 
 export const flushall = command<NodeContext>({
   name: 'FLUSHALL',
@@ -22,10 +22,10 @@ export const flushall = command<NodeContext>({
     if (!readFlushMode(ctx, args)) return
     const { keyspace } = ctx.server
     noteFlush(ctx, -1, keyspace.keys())
-    ctx.node.search.dropAll()
-    ctx.dirty += keyspace.keys() + 1
-    keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-    ctx.node.persistence.replaced('FLUSHALL')
-    ctx.reply.ok()
+    flushWithIndexes(ctx, args, () => {
+      ctx.dirty += keyspace.keys() + 1
+      keyspace.state.events.asOneFlush(() => keyspace.flushAll())
+      ctx.node.persistence.replaced('FLUSHALL')
+    })
   },
 })

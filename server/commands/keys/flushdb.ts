@@ -1,6 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { noteFlush, readFlushMode } from './flush.ts'
+import { flushWithIndexes, noteFlush, readFlushMode } from './flush.ts'
 
 export const flushdb = command<NodeContext>({
   name: 'FLUSHDB',
@@ -21,8 +21,9 @@ export const flushdb = command<NodeContext>({
   run(ctx, args) {
     if (!readFlushMode(ctx, args)) return
     noteFlush(ctx, ctx.db.index, ctx.db.table.count)
-    if (ctx.db.index === 0) ctx.node.search.dropAll()
-    ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1
+    const empty = (): void => void (ctx.dirty += ctx.server.keyspace.empty(ctx.db) || 1)
+    if (ctx.db.index === 0) return flushWithIndexes(ctx, args, empty)
+    empty()
     ctx.reply.ok()
   },
 })

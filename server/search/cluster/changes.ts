@@ -27,7 +27,7 @@ import type { Register } from './register.ts'
 const BATCH_WORDS = 128
 const INTERRUPTED = 'TRYAGAIN Writes have stopped after a part of the words: repeat the command'
 
-interface Surroundings {
+export interface Surroundings {
   readonly local: Local
   readonly search: LocalSearch
   readonly map: SlotMap

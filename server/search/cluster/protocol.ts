@@ -20,7 +20,7 @@ import type { Protocol } from '../../peers/peers.ts'
 import type { Row } from '../aggregate/value.ts'
 import { SEARCH_KINDS, type SearchKind } from '../stored.ts'
 
-export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'CHANGE' | 'OFFSET'
+export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'FLUSHED' | 'CHANGE' | 'OFFSET'
 
 /** The key patterns of each of the caller's selectors, as ACL rules; null for all keys. */
 export type KeyRules = readonly string[] | null
@@ -119,6 +119,7 @@ const verbs: Protocol<Verb>['verbs'] = {
   /** The answer has the later changes that overrule some of them. */
   MERGE: { request: changes, answer: changes },
   PURGE: { request: record({ index: text, keys: keyRules }), answer: flag },
+  FLUSHED: { request: flag, answer: flag },
   /** A replica passes on a command, and then asks for the offset of the log. */
   CHANGE: { request: words, answer: value => flag(value) || count(value) },
   OFFSET: { request: flag, answer: count },

@@ -16,6 +16,7 @@ import { SearchError } from '../error.ts'
 import { textsOf } from '../words.ts'
 import { Changes } from './changes.ts'
 import { SlotMap } from './coverage.ts'
+import type { Flushes } from './flushes.ts'
 import { Gathering } from './gathering.ts'
 import { keyRulesOf } from './key-rules.ts'
 import { changesDefinitions, type LocalSearch } from './local-search.ts'
@@ -41,10 +42,18 @@ export class Shards {
   readonly antiEntropy: AntiEntropy<Change>
   readonly parts: Parts
   readonly changes: Changes
+  private readonly flushes: Flushes
   private cleanedAt = Number.NEGATIVE_INFINITY
 
   /** See `Register` for `unstamped`. */
-  constructor(local: Local, cluster: Cluster, search: LocalSearch, unstamped: Map<string, number>) {
+  constructor(
+    local: Local,
+    cluster: Cluster,
+    search: LocalSearch,
+    unstamped: Map<string, number>,
+    flushes: Flushes,
+  ) {
+    this.flushes = flushes
     this.local = local
     this.cluster = cluster
     this.search = search
@@ -138,6 +147,8 @@ export class Shards {
       case 'PURGE':
         this.changes.purge(ctx, body as Purge)
         return reply.ok()
+      case 'FLUSHED':
+        return reply.bulkText(encode(this.flushes.isFlushed))
       case 'CHANGE':
         return runChange(ctx, Args.ofList(body as string[]))
       case 'OFFSET':

@@ -242,6 +242,36 @@ test('all primaries have a change when its reply comes; a returning or new one c
   expect(shards.lists()).toEqual(Array(4).fill('i'))
 })
 
+test.each(['FLUSHALL', 'FLUSHDB'])('%s drops the indexes only when it has come to every shard', flush => {
+  const shards = new Searched(1, 6).fill()
+  const [a, b, c] = shards.servers as [Machine, Machine, Machine]
+  const count = (server: Machine) => shards.say(server, 'FT.SEARCH other * LIMIT 0 0')[0]
+  const outside = (...flushed: Machine[]) => KEYS.filter(key => !flushed.includes(shards.owner(key)!))
+  shards.demand(b, 'FT.ALIASADD other i')
+  shards.demand(a, flush)
+  shards.world.run(1500)
+  expect(shards.servers.map(count)).toEqual(Array(6).fill(outside(a).length))
+  const digests = shards.servers.map(({ node }) => node.server.metadata.digest())
+  expect(digests.slice(3)).toEqual(digests.slice(0, 3))
+
+  // A shard that has been filled again since its flush needs them too.
+  shards.ask(a, writeOf(KEYS.find(key => shards.owner(key) === a)!, 0))
+  shards.world.run(10_000)
+  for (const server of [b, c]) shards.demand(server, flush)
+  expect(count(c)).toBe(1)
+  shards.demand(a, flush)
+  expect(shards.lists().slice(0, 3)).toEqual(['', '', ''])
+
+  // Those flushes were before this definition. Its shard's file has it after a further one.
+  shards.demand(b, CREATE)
+  shards.demand(a, flush)
+  shards.world.run(1500)
+  shards.isolate(a)
+  a.kill()
+  shards.restart(a)
+  expect(shards.lists()).toEqual(Array(6).fill('i'))
+})
+
 test('a writable replica takes definitions only from its stream', () => {
   const shards = new Searched(3, 4, 'replica-read-only no')
   const drop = JSON.stringify([{ kind: 'index', name: 'i', value: null, stamp: '1'.repeat(24) }])
@@ -327,7 +357,7 @@ test('synonyms and dictionaries reach all shards, and corrections come from all'
     ])
   }
   expect(cluster.say(replica, 'FT.SUGADD s tea 1')).toMatch(/^-MOVED/)
-  cluster.say(primary, 'FLUSHALL')
+  for (const server of cluster.servers.slice(0, 3)) cluster.say(server, 'FLUSHALL')
   cluster.until(() => cluster.say(replica, 'FT.DICTDUMP d').length === 0)
 })
 

@@ -285,3 +285,8 @@ test('a long pipeline behind a pop that need not wait runs although its client h
   world.runUntil(() => client.isClosed)
   expect([client.replies.length, connect().ask(`GET ${A}`)]).toEqual([5002, '$1\r\n1'])
 })
+
+test('a flush at the URL drops the indexes, as on one server', () => {
+  const create = 'FT.CREATE flushed SCHEMA n NUMERIC'
+  expect(it.all(it.connect(), create, 'FLUSHALL', create)).toEqual(['+OK', '+OK', '+OK'])
+})
