@@ -223,6 +223,7 @@ export class Backups implements Member {
     this.followClock()
     this.parts.identity.renew()
     if (server.divergence.command !== null) return this.forget()
+    if (this.shard === undefined && this.held.last !== undefined) this.leaveShard()
     if (this.held.spool.isDamaged) this.giveUp()
     this.bound()
     const hasRested = this.isResting
@@ -383,6 +384,13 @@ export class Backups implements Member {
   private giveUp(): void {
     this.relieve()
     this.held.giveUp()
+  }
+
+  /** After CLUSTER RESET. The node's next shard begins a history, and does not break off this one. */
+  private leaveShard(): void {
+    this.forget()
+    this.troubles.lastGapMs = 0
+    this.troubles.upkeep = NO_UPKEEP
   }
 
   /** The log is no longer the history of the data. */

@@ -73,3 +73,15 @@ test('a replica that lacks them joins with one warning', async () => {
     expect([code, stderr.split(lackOf(node)).length - 1], `${line}\n${stderr}`).toEqual([0, 1])
   }
 })
+
+test('nodes that come back as a new shard begin its backups without a gap', async () => {
+  const { shards, world, a, started, run } = equipped()
+  const nodes = [started(), started(), started()]
+  const add = `cluster add-shard ${at(a)} ${nodes.map(at).join(' ')} --quiet`
+  for (const line of [add, `cluster remove-shard ${at(a)} ${at(nodes[0]!)} --quiet`, add]) {
+    const { code, stderr, stdout } = await run(line)
+    expect([code, stdout + stderr], line).toEqual([0, expect.not.stringMatching(/gap/)])
+    world.run(15_000)
+  }
+  for (const node of nodes) expect(shards.ask(node, 'INFO')).toMatch(/backup_gaps:0\r/)
+})
