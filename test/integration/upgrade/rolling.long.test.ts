@@ -172,6 +172,15 @@ async function upgradeCluster(released: string): Promise<void> {
   await untilArchived(processes.slice(0, 3))
   const moments = [await writer.moment()]
 
+  /** As a cluster client does it. */
+  const loadEverywhere = async (version: number, owners: ClusterServer[]) => {
+    const code = `#!lua name=lib\nredis.register_function('f', function() return ${version} end)`
+    for (const { process } of owners)
+      expect(await ask(process, 'FUNCTION', 'LOAD', 'REPLACE', code)).toBe('lib')
+    for (const { process } of owners) expect(await ask(process, 'FCALL f 0')).toBe(version)
+  }
+  await loadEverywhere(-1, primaries)
+
   for (const [shard, replica] of replicas.entries()) {
     const primary = primaries[shard]
     await upgrade(replica.process, released, writer)
@@ -181,6 +190,7 @@ async function upgradeCluster(released: string): Promise<void> {
     await untilAgreed(nodes, replica, primary)
     await primary.untilFollows(replica)
     await addUser(replica.process, `by-new-${shard}`)
+    await loadEverywhere(shard, [...replicas.slice(0, shard + 1), ...primaries.slice(shard + 1)])
     moments.push(await writer.moment())
     await upgrade(primary.process, released, writer)
     await expectUsers(processes, 'app', `by-old-${shard}`, `by-new-${shard}`)
