@@ -58,6 +58,9 @@ export class SharedState {
   private wouldSucceed = false
   /** The ledger may have changes that were undone, as after a full sync. */
   private isSuperseded = false
+  /** Of `primariesFollowed`: when the link was last up, and when that primary came back without our entries. */
+  private linkedTo = -1
+  private owedTo = -1
 
   constructor(local: Local, scripting: Scripting, files: Files) {
     const { server } = local
@@ -134,7 +137,30 @@ export class SharedState {
   /** A replica that has its data can be promoted without ever having had a link, as after a restart. */
   private noteRole(): void {
     const hasData = this.server.replicationLog.end > 0
-    this.wouldSucceed ||= this.local.replication.linkUp() || (this.isReplica && hasData)
+    const isLinked = this.local.replication.linkUp()
+    this.wouldSucceed ||= isLinked || (this.isReplica && hasData)
+    if (isLinked) this.linkedTo = this.server.keyspace.state.primariesFollowed
+  }
+
+  /** Whether this replica's primary has lost its disk, and is to get the entries back. */
+  get isOwed(): boolean {
+    return this.isReplica && this.owedTo === this.server.keyspace.state.primariesFollowed
+  }
+
+  /** A primary that refuses them may keep none. */
+  gaveBack(isTaken: boolean): void {
+    this.isSuperseded ||= this.isOwed && !isTaken
+    this.owedTo = -1
+  }
+
+  /**
+   * A primary that has lost its disk is no successor, and may have confirmed changes in its own files. An
+   * active site always is one for its standby.
+   */
+  private get followsSuccessor(): boolean {
+    if (this.local.replication.wiring.gates.admission.isStandby?.()) return true
+    if (this.server.metadata.get('setting', PROMOTED) !== undefined) return true
+    return this.ledger.all().some(entry => entry.stamp === this.stored(entry)?.stamp)
   }
 
   /** A crash can leave a replica's state file with a change that its log has lost. */
@@ -249,7 +275,10 @@ export class SharedState {
     const stored = (topic: Topic): Entry | null => this.stored(topic)
     const topics = [...names].filter(name => name !== PROMOTED).map(name => ({ kind, name }))
     const supersedes = isWhole && this.isReplica && this.isLoaded && ledger.all().length > 0
-    this.isSuperseded ||= supersedes
+    const { primariesFollowed } = this.server.keyspace.state
+    if (supersedes && !this.isSuperseded && this.linkedTo === primariesFollowed && !this.followsSuccessor)
+      this.owedTo = primariesFollowed
+    this.isSuperseded ||= supersedes && !this.isOwed
     // A primary without any entries may be one that keeps none, and must not take the passwords away.
     const undoes =
       this.isSuperseded &&
@@ -258,12 +287,7 @@ export class SharedState {
     const undone = undoes ? ledger.all().filter(entry => entry.stamp !== stored(entry)?.stamp) : []
     if (undoes) {
       this.isSuperseded = false
-      // A primary that has lost its disk is no successor, and may have confirmed changes in its own files.
-      // An active site always is one for its standby.
-      const isSuccessor =
-        this.local.replication.wiring.gates.admission.isStandby?.() ||
-        metadata.get('setting', PROMOTED) !== undefined ||
-        undone.length < ledger.all().length
+      const isSuccessor = this.followsSuccessor
       for (const entry of undone) if (isSuccessor && stored(entry) === null) this.own.undo(entry)
       const lost = undone.filter(
         entry => entry.kind !== 'script' && entry.stamp > (stored(entry)?.stamp ?? ''),

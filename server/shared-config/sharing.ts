@@ -77,12 +77,25 @@ export class Sharing implements SharedUsers {
   cron(): void {
     this.state.cron()
     this.shards.cron()
-    if (this.state.mayBeAhead && this.local.replication.linkUp()) this.compareWithPrimary()
+    if (!this.local.replication.linkUp() || this.local.now() < this.comparesAt) return
+    if (this.state.isOwed) this.giveBack()
+    else if (this.state.mayBeAhead) this.compareWithPrimary()
+  }
+
+  private giveBack(): void {
+    const { local, peers, state } = this
+    this.comparesAt = Number.POSITIVE_INFINITY
+    const { host, port } = local.replication.link
+    peers.ask<boolean>({ host, port }, 'MERGE', state.ledger.all(), answer => {
+      this.comparesAt = local.now() + COMPARE_MS
+      if ('value' in answer)
+        this.server.logger.notice('Shared config: the primary has got its lost changes back.')
+      if ('value' in answer || /^(ERR|READONLY|NOPERM)/.test(answer.error)) state.gaveBack('value' in answer)
+    })
   }
 
   private compareWithPrimary(): void {
     const { local, peers, state } = this
-    if (local.now() < this.comparesAt) return
     this.comparesAt = Number.POSITIVE_INFINITY
     const { host, port } = local.replication.link
     peers.ask<Versions>({ host, port }, 'INDEX', state.ledger.digest, answer => {

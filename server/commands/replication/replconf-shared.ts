@@ -32,7 +32,7 @@ function refusal({ client, node, server }: NodeContext, verb: Verb): string | nu
     return `NOPERM REPLCONF SHARED-${verb} is only for users who may run ACL SETUSER`
   if (server.loading) return errors.loading
   if (node.replication.isReplica()) {
-    if (verb === 'MERGE' || verb === 'INDEX') return errors.readOnly
+    if (verb === 'MERGE' || (verb === 'INDEX' && !node.replication.linkUp())) return errors.readOnly
     // Replicas that follow each other would pass it around for ever.
     if (verb === 'CHANGE' && !node.replication.linkUp()) return 'MASTERDOWN There is no link to a primary'
   }

@@ -138,6 +138,27 @@ describe('a replica', () => {
   })
 })
 
+test.each(['at once', 'later'])(
+  'replicas give users back to a primary that lost them, and changes %s',
+  when => {
+    const { trio, world, servers, a, ask } = scene('user gone on')
+    ask(a, 'ACL SETUSER shop', 'ACL DELUSER gone', 'CONFIG SET timeout 50')
+    trio.isolate(a)
+    trio.bootEmpty(a)
+    world.run(500)
+    if (when === 'at once') ask(a, 'ACL SETUSER new')
+    world.network.heal()
+    world.run(8000)
+    ask(a, 'ACL SETUSER new')
+    expect(['shop', 'new', 'gone'].map(user => knows(servers, user).join())).toEqual([
+      'true,true,true',
+      'true,true,true',
+      'false,false,false',
+    ])
+    expect(settingOf(servers, 'timeout')).toEqual(['50', '50', '50'])
+  },
+)
+
 test('a restart between a full sync and the first entry of its primary keeps no undone user', () => {
   const { world, a, b, ask } = scene('appendonly yes')
   ask(a, 'ACL SETUSER undone')
@@ -152,11 +173,12 @@ test('a restart between a full sync and the first entry of its primary keeps no 
 })
 
 test.each([
-  ['lacks', false],
-  ['has', true],
+  ['lacks', false, false],
+  ['has', true, false],
+  ['is a replica, and lacks', false, true],
 ])(
   'after a partial sync, a change that only the state file has kept counts as its primary %s it',
-  (_, has) => {
+  (_, has, isChained) => {
     const { a, ask, b, c, promote, servers, world } = scene('appendfsync no')
     // A first promotion is metadata, and the primary would repair that for a server that lacks it.
     promote(b)
@@ -170,7 +192,7 @@ test.each([
     log.content = log.synced = before
     promote(b)
     world.network.heal()
-    restart(world, a, config => `${config}replicaof ${b.host} 6379\n`)
+    restart(world, a, config => `${config}replicaof ${(isChained ? c : b).host} 6379\n`)
     expect(a.log.join()).toMatch(/overrule the configuration for: user late.*Successful partial/)
     expect(knows(servers, 'late')).toEqual([has, has, has])
     expect(a.log.join().includes('so they are undone')).toBe(!has)
