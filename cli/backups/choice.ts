@@ -38,7 +38,7 @@ export interface Recipient extends Archiving {
   admit(flushes: readonly ShardFlush[] | null): Promise<void>
 }
 
-type Choice = { readonly pin: Pin } & (
+type Choice = { readonly pin: Pin; readonly mayBeOld?: boolean } & (
   | { readonly moment: Moment }
   | { readonly flushes: readonly ShardFlush[] }
 )
@@ -80,7 +80,8 @@ export async function* choices(
     )
   }
   // A site that was lost has recorded no successor.
-  if (askedMs === LATEST && (histories[0]!.hasLeft || (histories[0]!.isOfSite && !source.isOwn)))
+  const mayBeOld = askedMs === LATEST && (histories[0]!.hasLeft || (histories[0]!.isOfSite && !source.isOwn))
+  if (mayBeOld)
     warn(
       'These are the backups of one of two sites. If the other has taken over since, it has later data; ' +
         'name its backups with --from or --history.',
@@ -93,7 +94,7 @@ export async function* choices(
   for await (const moment of moments) {
     if (moment.askedMs === LATEST) endMs = moment.points[0]!.timeMs
     if (askedMs === LATEST) expectPast(endMs)
-    yield { moment, pin: { untilMs: endMs, isUndo: false } }
+    yield { moment, pin: { untilMs: endMs, isUndo: false }, mayBeOld }
   }
 }
 

@@ -22,6 +22,8 @@ export interface Written extends Rebuilt {
   readonly sourceMs: number
   /** Whether something else has been restored since then. */
   readonly isOverwritten: boolean
+  /** The latest state was asked for, and another site may have a later one. */
+  readonly mayBeOld: boolean
 }
 
 /** @param recipient of a restore; its `rewind` takes back what the sink has got */
@@ -81,6 +83,7 @@ export function writeMoment(
         pin: { ...choice.pin, history: source.id },
         sourceMs,
         isOverwritten,
+        mayBeOld: choice.mayBeOld === true,
       }
     }
     throw new Mistake(

@@ -33,7 +33,8 @@ export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string)
   const gaveUp = (why: string): string => `the release takes no writes: ${why}`
   await until(look, { waitMs: READY_WITHIN_MS, pollMs: POLL_MS, tell: log, gaveUp })
   const at = required(env, 'HOLDFAST_RESTORE_AT')
-  return restore(undefined, undefined, {
+  // A hook that fails is repeated, and a doubt about the other site is only a warning here.
+  await restore(undefined, undefined, {
     ...flags,
     from: required(env, 'HOLDFAST_RESTORE_FROM'),
     history: env.HOLDFAST_RESTORE_HISTORY ?? '',

@@ -19,7 +19,7 @@ import { sizeArenas } from '../arena-size.ts'
 import { keyCount } from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
-import { attempt } from '../failure.ts'
+import { attempt, exitCodes } from '../failure.ts'
 import { count, print, warn, warnOnInterrupt } from '../output.ts'
 import { withProgress } from '../progress.ts'
 import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
@@ -43,7 +43,7 @@ export async function restore(
   first: string | undefined,
   second: string | undefined,
   flags: RestoreFlags,
-): Promise<void> {
+): Promise<number> {
   const origin = originOf(first, second, flags)
   const target = (overwrites(flags) ? readCertainTarget : readTarget)(origin.targetArgument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
@@ -74,12 +74,13 @@ export async function restore(
   }
   if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
   const belongings = await Belongings.of(metadata, all[0]!, flags)
+  const code = opened.mayBeOld ? exitCodes.problems : exitCodes.ok
   if (flags.dryRun) {
-    if (flags.quiet) return
+    if (flags.quiet) return code
     print(...belongings.counts.map(what => `Would restore ${what}.`))
     if (indexes.length > 0) print(`Would restore ${count(indexes.length, 'index', 'indexes')}.`)
     for (const { destination, needs } of parts) print(await forecast(destination, needs, flags))
-    return
+    return code
   }
   const undoMs = await announcement.begin(all, opened)
   for (const each of all) if (Number(each.before.maxmemory) > 0) await each.ignoreEvictions()
@@ -91,6 +92,7 @@ export async function restore(
   await belongings.restore(all)
   await announcement.end(all, opened)
   if (!flags.quiet) print(...belongings.counts.map(what => `Restored ${what}.`))
+  return code
 }
 
 /** What fits the target then fits here, and takes as much memory as it will there. */

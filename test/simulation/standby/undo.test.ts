@@ -92,7 +92,7 @@ test('the end of the backups of a lost site is not the latest state, also after 
   elsewhere.world.run(4000)
   const words = ['restore', `${elsewhere.primary().host}:6379`, '--from', location, '--replace', '--quiet']
   expect(await holdfast(elsewhere.world, words)).toMatchObject({
-    code: 0,
+    code: 2,
     stderr: expect.stringContaining('one of two sites'),
   })
   it.order(it.west[0], 'PROMOTE')
