@@ -58,7 +58,7 @@ export class SharedState {
   private wouldSucceed = false
   /** The ledger may have changes that were undone, as after a full sync. */
   private isSuperseded = false
-  /** Of `primariesFollowed`: when the link was last up, and when that primary came back without our entries. */
+  /** `primariesFollowed` when the link was last up, and when that primary came back without our entries. */
   private linkedTo = -1
   private owedTo = -1
 
