@@ -176,7 +176,7 @@ async function upgradeCluster(released: string): Promise<void> {
   const loadEverywhere = async (version: number, owners: ClusterServer[]) => {
     const code = `#!lua name=lib\nredis.register_function('f', function() return ${version} end)`
     for (const { process } of owners)
-      expect(await ask(process, 'FUNCTION', 'LOAD', 'REPLACE', code)).toBe('lib')
+      expect(await ask(process, ['FUNCTION', 'LOAD', 'REPLACE', code])).toBe('lib')
     for (const { process } of owners) expect(await ask(process, 'FCALL f 0')).toBe(version)
   }
   await loadEverywhere(-1, primaries)
