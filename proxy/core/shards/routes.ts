@@ -41,19 +41,24 @@ export class Routes {
 }
 
 /** That of the first key. The server refuses other slots, and names the right one if the specs mislead. */
-export function slotOfKeys({ keys }: CommandEntry, args: Args): number {
-  if (keys.only > 0) return slotOfArgument(args, keys.only)
+export function slotOfKeys(entry: CommandEntry, args: Args): number {
+  const key = entry.keys.only > 0 ? entry.keys.only : firstKeyOf(entry, args)
+  return key === undefined ? ANY_SLOT : slotOfArgument(args, key)
+}
+
+/** Leaves all keys in `found`. With KEYS, the first key spec of MIGRATE names an empty placeholder. */
+function firstKeyOf({ keys, name }: CommandEntry, args: Args): number | undefined {
   keys.find(args, found)
-  return found.count === 0 ? ANY_SLOT : slotOfArgument(args, found.at[0]!)
+  if (found.count === 0) return undefined
+  return found.at[name === 'migrate' && found.count > 1 && args.len[found.at[0]!] === 0 ? 1 : 0]
 }
 
 /** The arguments that are certainly keys or shard channels. */
-export function keysOf({ flags, keys, route }: CommandEntry, args: Args): number[] {
-  if (route === 'channel') return [1]
-  keys.find(args, found)
-  return [
-    ...found.at.subarray(0, (flags & flagBit.movablekeys) === 0 ? found.count : Math.min(found.count, 1)),
-  ]
+export function keysOf(entry: CommandEntry, args: Args): number[] {
+  if (entry.route === 'channel') return [1]
+  const first = firstKeyOf(entry, args)
+  if (first === undefined) return []
+  return (entry.flags & flagBit.movablekeys) === 0 ? [...found.at.subarray(0, found.count)] : [first]
 }
 
 /** A request for some of the keys of another. */

@@ -163,3 +163,11 @@ test('no message of RESP2 precedes the reply to HELLO 2', () => {
   world.run(500)
   expect(client.received.match(/.3\r\n\$7\r\nmessage|proto/g)).toEqual(['proto', '*3\r\n$7\r\nmessage'])
 })
+
+test('MIGRATE with KEYS goes to the shard of its keys at once, and so closes no reader', () => {
+  const { proxy, reader, track } = startPair()
+  track()
+  const migrate = (key: string): string | null =>
+    reader.ask(`MIGRATE 10.0.9.9 6379  0 100 KEYS {${key}}absent`)
+  expect([...[A, B, C].map(migrate), proxy.node.stats.redirects]).toEqual(['+NOKEY', '+NOKEY', '+NOKEY', 0])
+})
