@@ -58,6 +58,21 @@ export const cluster: Group<Alert> = {
       description: 'Their data is on one machine, and there is nothing to fail over to.',
     },
     {
+      name: 'HoldfastShardWithoutBackups',
+      of: 'holdfast_cluster_slots_owned',
+      when: '> 0',
+      // Only a server with backup-to has that series.
+      and: [
+        `${onTarget} (holdfast_cluster_node_info unless ${onTarget} holdfast_backup_status)`,
+        'on (namespace, job) holdfast_backup_status',
+      ],
+      for: '15m',
+      severity: 'warning',
+      component: 'cluster',
+      summary: 'The {{ $value }} slots of {{ $labels.instance }} of {{ $labels.job }} have no backups',
+      description: 'Other nodes of the cluster have backup-to, and this primary lacks it.',
+    },
+    {
       name: 'HoldfastClusterNodeFailed',
       of: seenBy('max', 'redis_cluster_nodes_fail'),
       when: '> 0',

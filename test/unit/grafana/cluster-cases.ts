@@ -48,6 +48,12 @@ export const clusterCases: Record<string, AlertCase> = {
     at: '7m',
     summary: 'The 5461 slots of a:1 of JOB have no replica',
   },
+  HoldfastShardWithoutBackups: {
+    series: { ...node, [owned]: flat(5461), [`holdfast_backup_status{${other}}`]: flat(1) },
+    quiet: { 'holdfast_backup_status{@}': flat(1) },
+    at: '17m',
+    summary: 'The 5461 slots of a:1 of JOB have no backups',
+  },
   HoldfastClusterNodeFailed: {
     series: { ...node, 'redis_cluster_nodes_fail{@}': flat(2) },
     quiet: { 'holdfast_cluster_node_info{@}': '_x480' },

@@ -846,6 +846,19 @@ groups:
           summary: "The {{ $value }} slots of {{ $labels.instance }} of {{ $labels.job }} have no replica"
           description: "Their data is on one machine, and there is nothing to fail over to."
           runbook_url: "docs/runbook.md#holdfastslotswithoutreplica"
+      - alert: "HoldfastShardWithoutBackups"
+        expr: |-
+          holdfast_cluster_slots_owned > 0
+          and on (namespace, job, instance) (holdfast_cluster_node_info unless on (namespace, job, instance) holdfast_backup_status)
+          and on (namespace, job) holdfast_backup_status
+        for: "15m"
+        labels:
+          severity: "warning"
+          component: "cluster"
+        annotations:
+          summary: "The {{ $value }} slots of {{ $labels.instance }} of {{ $labels.job }} have no backups"
+          description: "Other nodes of the cluster have backup-to, and this primary lacks it."
+          runbook_url: "docs/runbook.md#holdfastshardwithoutbackups"
       - alert: "HoldfastClusterNodeFailed"
         expr: "max by (namespace, job) (redis_cluster_nodes_fail and on (namespace, job, instance) holdfast_cluster_node_info) > 0"
         for: "5m"
