@@ -30,6 +30,7 @@ import {
   SECRET_SIGNATURE,
   SIGNATURE,
   VERSION,
+  WALL_MS_BYTES,
 } from './packet.ts'
 
 /** Room for gossip about 9,000 nodes. Only messages of pub/sub may be larger. */
@@ -121,6 +122,7 @@ function readHeader(bytes: Buffer, last: Header | null): Header {
     messageFlags: bytes[HeaderAt.messageFlags]!,
     holdfastFlags: isOurs ? bytes[HeaderAt.holdfastFlags]! : null,
     digest: isOurs ? bytes.readUIntBE(HeaderAt.digest, Digest.bytes) : Digest.none,
+    wallMs: (isOurs && bytes.readUIntBE(HeaderAt.wallMs, WALL_MS_BYTES)) || undefined,
   }
 }
 

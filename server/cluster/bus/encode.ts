@@ -21,6 +21,7 @@ import {
   type Publication,
   SIGNATURE,
   VERSION,
+  WALL_MS_BYTES,
 } from './packet.ts'
 
 export function encode(packet: Packet): Buffer {
@@ -82,6 +83,7 @@ function writeHeader(bytes: Buffer, header: Header): void {
   bytes.writeUInt16BE(HOLDFAST_MARK, HeaderAt.holdfastMark)
   bytes[HeaderAt.holdfastFlags] = header.holdfastFlags
   bytes.writeUIntBE(header.digest, HeaderAt.digest, Digest.bytes)
+  bytes.writeUIntBE(header.wallMs ?? 0, HeaderAt.wallMs, WALL_MS_BYTES)
 }
 
 function encodeHeartbeat(packet: Heartbeat): Buffer {

@@ -90,6 +90,8 @@ export interface Header {
   /** Null if the sender is not Holdfast. */
   readonly holdfastFlags: number | null
   readonly digest: number
+  /** The time at the sender. Redis, Valkey and releases up to 0.6.0 do not tell it. */
+  readonly wallMs?: number | undefined
 }
 
 /** What the sender knows of a third node. */
@@ -182,6 +184,7 @@ export const IP_BYTES = 46
 /** The light header, which is also the beginning of the full one. */
 export const PREFIX_BYTES = 16
 export const HEADER_BYTES = 2256
+export const WALL_MS_BYTES = 6
 export const GOSSIP_BYTES = 104
 export const EXTENSION_HEADER_BYTES = 8
 
@@ -204,6 +207,7 @@ export const HeaderAt = {
   holdfastMark: 2228,
   holdfastFlags: 2230,
   digest: 2232,
+  wallMs: 2240,
   otherPort: 2246,
   busPort: 2248,
   flags: 2250,

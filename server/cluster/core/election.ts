@@ -42,7 +42,8 @@ export function standForElection(state: ClusterState): void {
   state.isOrphaned = isOrphaned
   // Like the offset, it is final in an election, so that all replicas come to the same order.
   if (isNews || (!isOrphaned && now - state.examinedAt >= EXAMINE_EVERY_MS)) {
-    state.isUnready = primary !== null && (!facts.isReadyToLead() || state.options.standing === 'drained')
+    const isUnwanted = state.options.standing === 'drained' || state.clockSkew.exists
+    state.isUnready = primary !== null && (!facts.isReadyToLead() || isUnwanted)
     state.examinedAt = now
   }
   if (isNews) tell(state, primary.replicas)

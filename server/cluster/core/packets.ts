@@ -70,6 +70,7 @@ export function header(state: ClusterState, messageFlags = 0, holdfastFlags = 0)
     messageFlags: messageFlags | MessageFlag.extensions | (isPaused ? MessageFlag.paused : 0),
     holdfastFlags: holdfastFlags | offering | (state.isOrphaned ? HoldfastFlag.orphaned : 0),
     digest: digestOf(state),
+    wallMs: Math.max(0, Math.floor(facts.wallMs())),
   }
 }
 

@@ -159,6 +159,7 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, p
     hearRole(state, link, sender, header)
     if (sender === state.myself.primary) {
       hearPrimary(state, header)
+      state.clockSkew.hear(header.wallMs, state.facts.wallMs(), state.now)
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
     if (link.isInbound) hearStrays(state, sender, packet.extensions)

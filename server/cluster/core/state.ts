@@ -2,12 +2,14 @@
  * The state of the cluster's core, and the actions that it asks for. Times are monotonic ms; the wall clock
  * decides nothing.
  */
+
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import { type Header, HoldfastFlag, type Packet } from '../bus/packet.ts'
 import { ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { NodesFile } from '../nodes-file.ts'
 import type { Topology } from '../topology.ts'
+import { ClockSkew } from './clock-skew.ts'
 import type { Options } from './options.ts'
 import { SlotRegister } from './ownership/slot-register.ts'
 
@@ -275,6 +277,7 @@ export class ClusterState {
   /** See `HoldfastFlag.unready`; and when that was found out. */
   isUnready = false
   examinedAt = Number.NEGATIVE_INFINITY
+  readonly clockSkew = new ClockSkew()
   /** We have moved to another shard, and do not have its data yet. */
   hasForeignData = false
   /** The last reason logged why we do not stand for election. */

@@ -215,3 +215,19 @@ test('slots do not stay paused for a target that has lost power and is back', ()
   world.run(1000)
   expect(scene.job(source)!.message).toBe('Lost the target')
 })
+
+test.each([
+  ['receipt', 1, 3_600_000],
+  ['receipt', 2, -60_000],
+  ['no', 1, -60_000],
+  ['no', 2, 3_600_000],
+])('with quorum-writes %s, the election passes over replica %i, whose clock differs', (mode, n, skewMs) => {
+  const it = new Scene(3, [`quorum-writes ${mode}`])
+  it.demand(it.a[0], `SET ${KEY} 1 EX 600`)
+  it.a[n].skewMs += skewMs
+  it.world.run(4000)
+  it.a[0].kill()
+  const isPrimary = ({ node }) => !node.replication.isReplica()
+  it.until(() => it.a.slice(1).some(isPrimary))
+  expect(it.a.slice(1).map(isPrimary)).toEqual([n === 2, n === 1])
+})
