@@ -30,8 +30,8 @@ export class ClientState {
   private scriptBytes = 0
   private login: Words | null = null
   private readonly settings = new Map<string, Words>()
-  /** Each may add prefixes. */
-  private readonly tracking = new Map<string, readonly string[]>()
+  /** The last CLIENT TRACKING ON without a PREFIX, and one with all prefixes so far. */
+  private readonly tracking = new Map<boolean, readonly string[]>()
   /** The last CLIENT CACHING, which applies to the next request. */
   private caching: Notable | null = null
   /** The names, by the command that subscribes. */
@@ -162,10 +162,16 @@ export class ClientState {
     else if (sub === 'CAPA' && words.map(keywordOf).includes('REDIRECT')) this.settings.set(sub, words)
     else if (sub === 'CACHING') this.caching = request
     else if (sub === 'TRACKING' && first === 'OFF') this.tracking.clear()
-    else if (sub === 'TRACKING') {
-      this.tracking.delete(words.join())
-      this.tracking.set(words.join(), words)
-    }
+    else if (sub === 'TRACKING') this.track(words)
+  }
+
+  /** As on the server, the last options count, and prefixes add up. */
+  private track(words: readonly string[]): void {
+    const { options, prefixes } = trackingOptions(words)
+    const hasPrefixes = prefixes.length > 0
+    const earlier = hasPrefixes ? trackingOptions(this.tracking.get(true) ?? []).prefixes : []
+    const all = [...earlier, ...prefixes].flatMap(prefix => ['PREFIX', prefix])
+    this.tracking.set(hasPrefixes, [...words.slice(0, 3), ...options, ...all])
   }
 
   private reset(): void {
@@ -177,4 +183,15 @@ export class ClientState {
     this.subscriptions.clear()
     for (const name of this.settings.keys()) if (!SURVIVES_RESET.test(name)) this.settings.delete(name)
   }
+}
+
+function trackingOptions(words: readonly string[]): { options: string[]; prefixes: string[] } {
+  const options = new Map<string, string[]>()
+  const prefixes: string[] = []
+  for (let i = 3; i < words.length; i++) {
+    const word = keywordOf(words[i]!)
+    if (word === 'PREFIX') prefixes.push(words[++i]!)
+    else options.set(word, word === 'REDIRECT' ? [word, words[++i]!] : [word])
+  }
+  return { options: [...options.values()].flat(), prefixes }
 }
