@@ -40,21 +40,23 @@ export interface Routing {
 
 export const NEVER: Routing = { waitMs: Infinity, isMoot: true }
 
-/** @param isRefused whether the receiver does not take an entry, so that waiting for it is of no use */
+/** Whether the receiver does not take an entry, so that waiting for it is of no use. */
+type IsRefused = (entry: JournalEntry) => boolean
+
 export function routingOf(
   journal: Journal,
   entry: JournalEntry,
   wallMs: number,
-  isRefused: (entry: JournalEntry) => boolean,
+  isRefused: IsRefused,
 ): Routing {
   const { kind, topic, job } = entry
   if (job !== undefined && kind !== 'job') {
     const summary = summaryOf(journal.entries, entry)
-    return summary || entry.order > horizonOf(journal.entries) ? goingWith(summary) : { waitMs: 0 }
+    return summary || entry.order > horizonOf(journal.entries) ? goingWith(summary, isRefused) : { waitMs: 0 }
   }
   if (kind === 'member' && topic.startsWith('start ')) {
     const loss = lossAround(journal, topic.slice('start '.length), entry.order, 0)
-    return loss === undefined ? { waitMs: LEARN_MS } : goingWith(endOf(journal, loss))
+    return loss === undefined ? { waitMs: LEARN_MS } : goingWith(endOf(journal, loss), isRefused)
   }
   if (entry.condition === undefined) return { waitMs: kind === 'job' ? AGREE_MS : 0 }
   const began = beginningOf(journal, entry)
@@ -68,9 +70,9 @@ export function routingOf(
   return ofIsolation(journal, began, wallMs) ?? { waitMs: isEarly ? Infinity : AGREE_MS }
 }
 
-function goingWith(carrier: JournalEntry | undefined): Routing {
+function goingWith(carrier: JournalEntry | undefined, isRefused: IsRefused): Routing {
   if (carrier === undefined) return { waitMs: CARRIER_MS }
-  return carrier.webhook === undefined ? { carrier, waitMs: Infinity } : { waitMs: 0 }
+  return carrier.webhook === undefined && !isRefused(carrier) ? { carrier, waitMs: Infinity } : { waitMs: 0 }
 }
 
 export function beginningOf(journal: Journal, entry: JournalEntry): JournalEntry | undefined {

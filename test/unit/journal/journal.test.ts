@@ -218,6 +218,15 @@ test('refused events do not delay the next alarm, not even one of their own', ()
   expect(receiver.taken).toHaveLength(count)
 })
 
+test('the steps of a job go alone if its summary is refused', () => {
+  const [a, receiver] = [member('a'), newReceiver(({ kind }) => kind === 'job')]
+  for (const kind of ['member', 'job'])
+    a.record({ kind, severity: 'info', topic: kind, text: '', job: 'one' })
+  const webhook = a.webhook(receiver)
+  for (let s = 0; s < 3; s++, a.pass(1000)) webhook.work()
+  expect(receiver.taken.map(({ kind }) => kind)).toEqual(['member'])
+})
+
 test('another process sends only what the first has left', () => {
   const receiver = newReceiver()
   const [a, b] = [member('a'), member('b')]
