@@ -90,7 +90,7 @@ export class AntiEntropy<Entry extends Stamped> {
   /** Except those that a newer change has replaced here meanwhile. */
   private restamp(own: readonly Entry[], rivals: Rivals): Entry[] {
     const { codec, local } = this
-    if (!mayAppend(local.server, 'mark')) return []
+    if (!mayAppend(local.server, 'setting')) return []
     const again = own.flatMap(entry => {
       const [present, rival = ''] = [codec.map.get(entry), rivals.get(keyOf(entry))]
       if (rival <= entry.stamp || present?.stamp !== entry.stamp) return []

@@ -80,7 +80,13 @@ export class ServerHost implements CommandHost {
   }
 
   pause(until: number, all: boolean): void {
-    this.server.pauses.begin('client', until - this.server.keyspace.state.now, all)
+    const { clients, keyspace, pauses } = this.server
+    pauses.begin(
+      'client',
+      until - keyspace.state.now,
+      all,
+      clients.current !== null && isSentinel(clients.current),
+    )
   }
 
   unpause(): void {

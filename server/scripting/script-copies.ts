@@ -43,7 +43,7 @@ export class ScriptCopies {
     if (this.copied.has(script) || confirmation.replicas.size === 0 || body.length > SCRIPT_BYTES_MAX)
       return true
     if ((metadata.get(KIND, name) ?? metadata.get('script', name)) !== undefined) return true
-    if (!mayAppend(this.server, 'mark') || !(isByDigest || this.fits(body, EVAL_SHARE))) return false
+    if (!mayAppend(this.server, 'setting') || !(isByDigest || this.fits(body, EVAL_SHARE))) return false
     for (const oldest of this.fits(body, 1) ? [] : metadata.entries(KIND))
       if (!this.fits(body, 1)) metadata.delete(KIND, oldest[0])
     metadata.set(KIND, name, latin1(body))

@@ -1,6 +1,6 @@
 /**
  * Makes the gates treat a shared change like a write: it waits for the data, a handover, a lease, a quorum.
- * As on a single server, it does not wait for CLIENT PAUSE WRITE.
+ * As on a single server, it does not wait for an operator's CLIENT PAUSE WRITE.
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
@@ -16,7 +16,7 @@ export function demandsOfChange(server: Server, entry: CommandEntry, args: Args)
   if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return undefined
   const { clients, keyspace, pauses } = server
   // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
-  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.holdsOffset)
+  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.holdsSettings)
   return (
     (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) |
     (waits ? flagBit.may_replicate | LEAVES_KEYS : 0)

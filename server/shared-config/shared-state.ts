@@ -357,7 +357,7 @@ export class SharedState {
     if (unlogged.size === 0 && !announces) return
     // A transaction may begin a pause itself, and its reply counts on the log.
     const { inTransaction } = this.local.replication.wiring.engine.propagation
-    if (!mayAppend(server, inTransaction && server.clients.current !== null ? 'admitted' : 'mark')) return
+    if (!mayAppend(server, inTransaction && server.clients.current !== null ? 'admitted' : 'setting')) return
     logTogether(this.local, () => {
       if (announces) metadata.set('setting', PROMOTED, '')
       for (const topic of [...unlogged.values()]) {

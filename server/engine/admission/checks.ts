@@ -201,7 +201,7 @@ export class Checks {
     // Departs from Redis: a sentinel's PINGs would wait behind its hello, and it would replace this server.
     if (entry.name === 'publish' && isHelloChannel(args, 1)) return pauses.holdsOffset
     if ((flags & (flagBit.write | flagBit.may_replicate)) === 0) return false
-    return (flags & LEAVES_KEYS) === 0 || pauses.holdsOffset
+    return (flags & LEAVES_KEYS) === 0 || pauses.holdsSettings
   }
 
   /** Whether the request has to wait for keys that MIGRATE is moving to another server. */

@@ -18,6 +18,8 @@ interface Pause {
   readonly since: number
   readonly until: number
   readonly all: boolean
+  /** A sentinel has asked for it, because it is about to replace this server. */
+  readonly isOfSentinel: boolean
   /** It has no effect yet. */
   deferred: boolean
 }
@@ -51,12 +53,13 @@ export class Pauses {
   /**
    * Pauses for `ms`, or longer if a pause for this reason does. One that covers all commands stays so.
    */
-  begin(reason: PauseReason, ms: number, all: boolean): void {
+  begin(reason: PauseReason, ms: number, all: boolean, isOfSentinel = false): void {
     const before = this.running.get(reason)
     this.running.set(reason, {
       since: before?.since ?? this.state.steadyNow,
       until: Math.max(this.state.steadyNow + ms, before?.until ?? 0),
       all: all || before?.all === true,
+      isOfSentinel: isOfSentinel || before?.isOfSentinel === true,
       deferred: false,
     })
     this.sum()
@@ -99,6 +102,11 @@ export class Pauses {
   /** Whether other servers are catching up with the end of the log, so that nothing may be added to it. */
   get holdsOffset(): boolean {
     return this.has('failover') || this.has('shutdown')
+  }
+
+  /** Whether changes of users, settings and scripts wait too, since they might be lost with this primary. */
+  get holdsSettings(): boolean {
+    return this.holdsOffset || this.running.get('client')?.isOfSentinel === true
   }
 
   /** How long the pauses still last. */

@@ -460,3 +460,14 @@ test.each(['no', 'receipt'])('CLIENT PAUSE WRITE holds no user, setting or scrip
   world.run(1000)
   expect([writer.replies, ask(a, 'DBSIZE'), settingOf([a], 'timeout')]).toEqual([[], ':0', ['500']])
 })
+
+test('the pause of a sentinel holds them, because it is about to replace this primary', () => {
+  const { world, a, ask } = scene()
+  ask(a, 'CLIENT SETNAME sentinel-0123abcd-cmd', 'CLIENT PAUSE 600000 WRITE')
+  const client = connect(world, a)
+  client.send('ACL SETUSER shop on')
+  world.run(1000)
+  expect(client.replies).toEqual([])
+  ask(a, 'CLIENT UNPAUSE')
+  expect(client.replies).toEqual(['+OK'])
+})
