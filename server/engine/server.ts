@@ -202,7 +202,7 @@ export class Server {
     this.notifications = new Notifications(this.pubsub, state.events)
     this.tracking = new Tracking(this.clients)
     this.tracking.onWanted = any => state.events.setTracked(any)
-    this.heapRoom.admitsNames = bytes => this.fitsNames(bytes) && this.memoryError() === null
+    this.heapRoom.admitsNames = bytes => this.fitsNames(bytes)
     this.tracking.hasRoom = args => this.fitsNames(args.extent()) && this.heapRoom.holds(args)
     state.events.tracking = this.tracking
     this.migratingKeys = state.leaving = new MigratingKeys(inCluster)

@@ -122,7 +122,9 @@ export class Tracking {
     if (mode.broadcast || (entry.flags & flagBit.readonly) === 0) return
     if (entry.definition.group === 'scripting') return
     if ((mode.choice === 'optin' && !mode.caching) || (mode.choice === 'optout' && mode.caching)) return
-    if (!this.hasRoom(args)) return this.flushed()
+    // If the table holds nothing, emptying it would make no room, and only this client has read anything.
+    if (!this.hasRoom(args))
+      return this.readers.size > 0 ? this.flushed() : this.send(client, NO_KEYS[client.resp3 ? 3 : 2])
     entry.keys.find(args, found)
     for (let i = 0; i < found.count; i++) this.remember(client, args.text(found.at[i]!))
   }

@@ -68,6 +68,7 @@ export class Gates {
     this.admission = admission
     this.quorum = null
     server.keyspace.arena.onCrowded = () => this.refresh()
+    server.heapRoom.isMemoryFull = () => this.checks.full
     server.pauses.changed = () => this.refresh()
     if (server.router !== null) server.router.stats.onSwitched = () => this.refresh()
   }

@@ -42,6 +42,8 @@ export class HeapRoom {
   heap: Heap | null = null
   /** Whether maxmemory has room for so many more bytes of the names that connections keep. */
   admitsNames: (bytes: number) => boolean = () => true
+  /** Whether the gates have found no room below maxmemory for the running request. */
+  isMemoryFull: () => boolean = () => false
   private credit = CREDIT
   private collectsAtUs = 0
   private readonly clock: Clock
@@ -58,10 +60,12 @@ export class HeapRoom {
   /** @throws NoRoom unless it `holds` them, or our primary has accepted them */
   demand(client: Client, { name, definition, flags }: CommandEntry, args: Args): void {
     if (client.has(clientState.master) || FLAT.has(name)) return
-    if (definition.usesHeap === 'names' || (flags & flagBit.blocking) !== 0) {
+    const keepsNames = definition.usesHeap === 'names'
+    if (keepsNames || (flags & flagBit.blocking) !== 0) {
       const bytes = args.extent() + args.argc * NAME_COST
-      if (client.keptBytes + bytes > FREE_NAMES_BYTES && !this.admitsNames(bytes))
-        throw new NoRoom(errors.oom)
+      // A pop may wait although memory is full, because it is what makes room.
+      const isRefused = (keepsNames && this.isMemoryFull()) || !this.admitsNames(bytes)
+      if (isRefused && client.keptBytes + bytes > FREE_NAMES_BYTES) throw new NoRoom(errors.oom)
       // Nobody could log in otherwise.
       if (name === 'hello') return
     }

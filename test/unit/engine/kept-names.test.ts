@@ -82,3 +82,15 @@ test('ACL LOG keeps only the beginning of a long name', () => {
   room.raw(['AUTH', nameOf(2), 'wrong'])
   expect(room.raw(['ACL', 'LOG']).length).toBeLessThan(10_000)
 })
+
+test('a full server lets a consumer wait for many keys, but not a subscriber add many channels', () => {
+  const room = new ServerRoom({ maxmemory: '16mb' }, null)
+  room.makeRoom = () => false
+  room.raw(['CONFIG', 'SET', 'maxmemory', '100000'])
+  const names = Array.from({ length: 150 }, (_, n) => `name:${n}`).join(' ')
+  expect([room.say('SET k v'), room.say(`SUBSCRIBE ${names}`), room.say(`BLPOP ${names} 0`)]).toEqual([
+    expect.stringMatching(/^-OOM/),
+    expect.stringMatching(/^-OOM/),
+    '',
+  ])
+})
