@@ -67,6 +67,10 @@ export async function expectFit(route: Route): Promise<void> {
   const { source, target, origin, destinations, sourceInfos } = route
   const refusal = errorIn(await source.ask(0, origin.db ?? 0, 'SCAN', '0', 'COUNT', '1'))
   if (refusal !== null) throw new Mistake(sentence(`The source refused SCAN: ${brief(refusal)}`))
+  // Holdfast lists only the keys that the login may use, where Redis lists all and then refuses to read them.
+  const probe = isOurs(sourceInfos[0]!) ? errorIn(await source.ask(0, origin.db ?? 0, 'TYPE', '')) : null
+  if (probe?.startsWith('NOPERM No permissions to access a key'))
+    warn("The source's user may read only some keys. The others are neither listed nor compared.")
   for (const db of await route.databases(source))
     for (const side of [source, target]) await side.expectDatabase(db)
   const all = origin.db === null ? [] : await attempt(source.databases())

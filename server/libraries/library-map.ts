@@ -31,11 +31,14 @@ export class LibraryMap extends StampedMap<Entry> {
   /** By name, what each entry was made from. */
   private readonly sources = new Map<string, string>()
   private knownDigest: string | null = null
+  /** The libraries as of the last `refresh`; null if the metadata has changed since. */
+  private seen: Functions['libraries'] | null = null
 
   constructor(metadata: Metadata, functions: Functions) {
     super()
     this.metadata = metadata
     this.functions = functions
+    for (const kind of [STAMPS, 'library-owner'] as const) metadata.listen(kind, () => (this.seen = null))
   }
 
   get digest(): string {
@@ -45,6 +48,8 @@ export class LibraryMap extends StampedMap<Entry> {
   /** Reads the libraries and the metadata again. They change in many ways, so this precedes each use. */
   refresh(): void {
     const { functions, metadata, sources } = this
+    if (this.seen === functions.libraries) return
+    this.seen = functions.libraries
     const stamped = metadata.entries(STAMPS).map(([name]) => name)
     for (const name of new Set([...sources.keys(), ...functions.libraries.keys(), ...stamped])) {
       const library = functions.libraries.get(name)

@@ -10,6 +10,7 @@ import { DROP_MS, stampOf, timeOf } from '../catalog/stamp.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { mayAppend } from '../engine/admission/may-append.ts'
 import type { ServerContext } from '../engine/context.ts'
+import { KIND_BYTES_MAX } from '../engine/metadata/metadata.ts'
 import type { Local } from '../peers/local.ts'
 import { Peers, verbIn } from '../peers/peers.ts'
 import { dumpLibraries } from '../rdb/function-payload.ts'
@@ -21,6 +22,11 @@ import { type Entry, LibraryMap, STAMPS, topicOf } from './library-map.ts'
 import { LIBRARIES_PROTOCOL, type Verb } from './protocol.ts'
 
 const SILENCE_MS = 10_000
+const CLEANING_MS = 60_000
+/** With the deleted ones, each of which keeps its stamp on every shard. */
+const NAMES_MAX = 10_000
+/** A stamp and a digest. */
+const RECORD_BYTES = 100
 
 export class SharedLibraries {
   private readonly local: Local
@@ -31,6 +37,7 @@ export class SharedLibraries {
   private readonly shards: AntiEntropy<Entry>
   /** The libraries whose last change has come from another shard, and that no client has asked for since. */
   private readonly heard = new Set<string>()
+  private cleansAt = 0
 
   constructor(local: Local, cluster: Cluster, functions: Functions) {
     this.local = local
@@ -54,10 +61,25 @@ export class SharedLibraries {
     this.peers.tick(SILENCE_MS)
     if (!mayAppend(server)) return
     this.map.refresh()
+    this.shards.cron()
+    if (this.local.now() < this.cleansAt) return
+    this.cleansAt = this.local.now() + CLEANING_MS
     for (const { name, value, stamp } of this.map.all())
       if (value === null && timeOf(stamp) + DROP_MS < server.parts.clock.wallMs())
         server.metadata.delete(STAMPS, name)
-    this.shards.cron()
+  }
+
+  /** The error if the stamps of these libraries cannot be kept, else null. A confined user has less room. */
+  lackOfRoom(names: readonly string[], isConfined: boolean): string | null {
+    const { metadata } = this.local.server
+    const fresh = names.filter(name => metadata.get(STAMPS, name) === undefined)
+    const count = metadata.count(STAMPS) + fresh.length
+    const isFull =
+      (isConfined && count > NAMES_MAX) ||
+      metadata.bytesWith(STAMPS, fresh) + fresh.length * RECORD_BYTES > KIND_BYTES_MAX
+    return fresh.length > 0 && isFull
+      ? 'ERR The cluster has had too many libraries in the last 30 days'
+      : null
   }
 
   /**

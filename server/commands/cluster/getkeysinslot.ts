@@ -28,11 +28,11 @@ export const getkeysinslot = command<ServerContext>({
     if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
     server.confirmation.commit.showsAll(ctx.client)
     const { slots, records } = server.keyspace
+    const refs = slots.recordsOf(Number(slot), Number(count))
     const isVisible = visibleRecords(ctx)
-    const refs =
-      isVisible === null
-        ? slots.recordsOf(Number(slot), Number(count))
-        : slots.recordsOf(Number(slot), Infinity).filter(isVisible).slice(0, Number(count))
+    // A tool that moves a slot takes a shorter list for all that is left, and the slot's other keys are lost.
+    if (isVisible !== null && !refs.every(isVisible))
+      return reply.error('NOPERM No permissions to access a key')
     reply.array(refs.length)
     for (const ref of refs) {
       records.load(ref)

@@ -10,11 +10,17 @@ import { digestOf, readMetadata } from '../../scripting/functions/library.ts'
 import { ownerOf, setOwner } from '../../scripting/functions/owners.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
+/** For a confined user, whose libraries' names are also kept in the metadata. */
+const NAME_BYTES_MAX = 256
+const LONG_NAME = `ERR The name of a library may have at most ${NAME_BYTES_MAX} bytes`
+
 interface LibraryChange {
   /** The libraries that it loads. */
   readonly codes?: readonly Uint8Array[]
   /** Those that it deletes, unless it loads them again. */
   readonly deleted?: Iterable<string>
+  /** Whether an administrator leaves a library to its owner if the code is the same, as in a restore. */
+  readonly keepsOwners?: boolean
   /** Makes the whole change or none of it; returns an error without its code, or null. */
   make(): string | null
   /** For the log, if that is not the request itself. */
@@ -45,20 +51,27 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
   const isGranted = (name: string): boolean =>
     selectors?.some(each => each.allowsKeyTo(latin1Bytes(name), 'write')) ?? true
 
+  // Another user's library may be loaded again as it is. That is no change, so it is not among these.
   const owners = new Map<string, string | null>()
   for (const [name, digest] of wanted) {
     const present = functions.libraries.get(name)
     const owner = present === undefined ? client.user : ownerOf(metadata, present)
-    if (isGranted(name)) owners.set(name, null)
-    else if (owner === client.user || present!.digest === digest) owners.set(name, owner)
-    else return reply.error(notOwner(name))
+    const isSame = present?.digest === digest
+    if (isGranted(name)) owners.set(name, isSame && change.keepsOwners ? owner : null)
+    else if (present === undefined && name.length > NAME_BYTES_MAX) return reply.error(LONG_NAME)
+    else if (owner === client.user) owners.set(name, owner)
+    else if (!isSame) return reply.error(notOwner(name))
   }
+  const names = [...owners.keys()]
+  const { isReplica, applying } = server.keyspace.state
+  const isOurs = !isReplica && !applying && !server.loading
+  const lackOfRoom = isOurs ? shared?.lackOfRoom(names, !names.every(isGranted)) : null
+  if (lackOfRoom) return reply.error(lackOfRoom)
 
   const isRepeated = shared?.claim(wanted) === true
   const error = change.make()
   if (error !== null && !isRepeated) return reply.error(`ERR ${error}`)
-  const { isReplica, applying } = server.keyspace.state
-  if (error !== null || isReplica || applying || server.loading) {
+  if (error !== null || !isOurs) {
     if (error === null) ctx.dirty++
     return replyAfter(ctx, done => done(null), change.result)
   }
@@ -68,13 +81,9 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
   logTogether(node, () => {
     node.replication.wiring.engine.propagation.write(client.db, change.logged?.() ?? args)
     for (const [name, owner] of owners) setOwner(metadata, name, functions.libraries.get(name), owner)
-    shared?.stamp([...wanted.keys()])
+    shared?.stamp(names)
   })
-  replyAfter(
-    ctx,
-    done => (shared === null ? done(null) : shared.spread([...wanted.keys()], done)),
-    change.result,
-  )
+  replyAfter(ctx, done => (shared === null ? done(null) : shared.spread(names, done)), change.result)
 }
 
 function notOwner(name: string): string {

@@ -1,5 +1,6 @@
 /** FUNCTION: manages libraries of functions. */
 
+import { visibleKeys } from '../../../shared/acl/reach.ts'
 import { matchGlob } from '../../../shared/bytes/glob.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
@@ -158,7 +159,8 @@ const stats = command<NodeContext>({
   flags: ['noscript', 'allow_busy'],
   route: 'node',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run({ reply, server, node }) {
+  run(ctx) {
+    const { reply, server, node } = ctx
     const { functions, runner } = node.scripting
     const { slow } = runner
     const { running } = slow
@@ -171,8 +173,10 @@ const stats = command<NodeContext>({
       reply.bulkText('name')
       reply.bulkText(running.job.what.name)
       reply.bulkText('command')
-      reply.array(running.request.argc)
-      for (let i = 0; i < running.request.argc; i++) reply.bulkBytes(running.request.bytes(i))
+      // The keys and arguments may be those of another user.
+      const shown = visibleKeys(ctx) === null ? running.request.argc : 2
+      reply.array(shown)
+      for (let i = 0; i < shown; i++) reply.bulkBytes(running.request.bytes(i))
       reply.bulkText('duration_ms')
       reply.integer(Math.floor(slow.elapsed() / 1000))
     }
@@ -233,6 +237,7 @@ const restore = command<NodeContext>({
     const words = Array.from({ length: args.argc }, (_, at) => args.text(at))
     changeLibraries(ctx, args, {
       codes,
+      keepsOwners: true,
       deleted: policy === 'flush' ? functions.libraries.keys() : [],
       make: () => functions.take(codes, policy),
       logged: () => Args.ofList(words.with(2, latin1(portableLibraries(args.view(2))))),

@@ -58,6 +58,13 @@ function checkRequest(
   changes: boolean,
 ): void {
   const { catalog } = ctx.node.search
+  // Its copy of the definitions may be behind, and so may lack the index that the primary would change.
+  if (
+    changes &&
+    ctx.server.keyspace.state.isReplica &&
+    !selectors.some(each => each.allowsAllKeysWith('', 'write'))
+  )
+    throw new SearchError('READONLY A user with key patterns can change indexes only at a primary')
   for (const at of indexArguments(name).filter(each => each < args.argc))
     checkIndex(selectors, args.text(at), catalog.prefixesOf(args.text(at)), changes ? 'change' : 'query')
   if (name.includes('CREATE'))

@@ -39,6 +39,7 @@ export class Functions {
     this.make = make
   }
 
+  /** After each change this is another map. */
   get libraries(): ReadonlyMap<string, Library> {
     return this.set.libraries
   }
@@ -87,9 +88,10 @@ export class Functions {
   }
 
   delete(name: string): boolean {
-    const library = this.set.delete(name)
-    if (library !== undefined) this.release(library)
-    return library !== undefined
+    if (!this.set.libraries.has(name)) return false
+    this.set = this.set.copy()
+    this.release(this.set.delete(name)!)
+    return true
   }
 
   /** Removes all libraries and their interpreter. */

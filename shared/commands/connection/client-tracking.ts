@@ -1,4 +1,5 @@
 /** CLIENT TRACKING: informs the connection when keys change that it may have cached. */
+import { visibleKeys } from '../../acl/reach.ts'
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 import type { Args } from '../../resp/args.ts'
@@ -46,7 +47,8 @@ type Options = Omit<TrackingMode, 'broken' | 'caching'> & {
 }
 
 /** Parses the options from argument 3 on; returns them, or an error. */
-function readOptions({ client, clients }: CommandContext, args: Args): Options | string {
+function readOptions(ctx: CommandContext, args: Args): Options | string {
+  const { client, clients } = ctx
   let redirect = 0
   const prefixes: string[] = []
   const seen = { BCAST: false, OPTIN: false, OPTOUT: false, NOLOOP: false }
@@ -64,6 +66,8 @@ function readOptions({ client, clients }: CommandContext, args: Args): Options |
       // Any other connection is at one shard only.
       if (target === undefined || (client.link?.isRouted && !target.link?.isRouted))
         return errors.noRedirectTarget
+      if (target.user !== client.user && visibleKeys(ctx) !== null)
+        return 'NOPERM A user with key patterns can redirect only to its own connections'
     } else return errors.syntax
   }
   const { BCAST: broadcast, OPTIN: optin, OPTOUT: optout, NOLOOP: noLoop } = seen

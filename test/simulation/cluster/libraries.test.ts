@@ -6,7 +6,7 @@ import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { holdfast } from '../world/tool-ports.ts'
 import { formed } from './formed.ts'
-import { PORT, type Shards } from './shards.ts'
+import { PORT, type Shards, slotOf } from './shards.ts'
 
 const at = ({ host }: Machine): string => `${host}:${PORT}`
 /** Requests are split at blanks. */
@@ -150,4 +150,17 @@ test('a confined user owns its library on every shard, and no other', () => {
   expect(asShop(c, `FUNCTION LOAD REPLACE ${code('forged', 'billing', 'g')}`)).toMatch(/^-NOPERM/)
   expect(asShop(c, 'REPLCONF LIBRARIES-MERGE []')).toMatch(/^-NOPERM/)
   expect([results(), results('g')]).toEqual([['two'], ['right']])
+})
+
+test('a confined user gets no part of a slot for the whole, and changes no index through a replica', () => {
+  const { shards, world, a, ofA, key } = cluster(6, 'user shop on nopass ~shop:* +@all')
+  const asShop = ({ host }: Machine, line: string) => {
+    const client = new VirtualClient(world, host)
+    client.ask('AUTH shop any')
+    return client.ask(line)
+  }
+  shards.demand(a, `SET ${key} v`)
+  expect(asShop(a, `CLUSTER GETKEYSINSLOT ${slotOf(key)} 10`)).toMatch(/^-NOPERM/)
+  expect(asShop(ofA, 'FT.DROPINDEX unheard-of')).toMatch(/^-READONLY/)
+  expect(asShop(a, `FUNCTION LOAD ${code('one', 'x'.repeat(257))}`)).toMatch(/^-ERR The name of a library/)
 })

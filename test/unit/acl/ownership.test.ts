@@ -44,8 +44,14 @@ test('a library belongs to the confined user that has loaded it, until an admini
     room.raw(['FUNCTION', 'LOAD', 'REPLACE', code(result)], client)
   const loaded = '$3\r\nlib\r\n'
   expect([load(1), load(2), say('FUNCTION DELETE lib'), load(3)]).toEqual([loaded, loaded, '+OK', loaded])
+  const dump = (): string => room.raw(['FUNCTION', 'DUMP']).replace(/^\$\d+\r\n|\r\n$/g, '')
+  expect([room.raw(['FUNCTION', 'RESTORE', dump(), 'FLUSH']), load(2), load(3)]).toEqual([
+    '+OK\r\n',
+    loaded,
+    loaded,
+  ])
   expect([load(3, room.connect()), load(3)]).toEqual([loaded, loaded])
-  const payload = room.raw(['FUNCTION', 'DUMP']).replace(/^\$\d+\r\n|\r\n$/g, '')
+  const payload = dump()
   expect([load(4), say('FUNCTION FLUSH')]).toEqual(
     Array(2).fill(expect.stringMatching(/^-NOPERM .* rule ~lib\s*$/)),
   )
@@ -73,4 +79,27 @@ test('PFMERGE without a source has its key', () => {
     '+OK',
     '-NOPERM No permissions to access a key',
   ])
+})
+
+test("tracking sends nothing to another user's connection", () => {
+  const { room, say } = roomWith('~shop:*')
+  const [foreign, own] = [room.connect(), room.connect()]
+  room.say('AUTH shop any', own)
+  expect([foreign, own].map(({ id }) => say(`CLIENT TRACKING ON REDIRECT ${id}`))).toEqual([
+    expect.stringMatching(/^-NOPERM/),
+    '+OK',
+  ])
+})
+
+test("FUNCTION STATS does not show the arguments of another user's call", () => {
+  const { room, say } = roomWith('~shop:*', 'CONFIG SET busy-reply-threshold 1')
+  room.usPerLook = 1000
+  room.raw([
+    'FUNCTION',
+    'LOAD',
+    "#!lua name=lib\nredis.register_function('f', function() while true do end end)",
+  ])
+  room.say('FCALL f 1 billing:1 secret')
+  expect(say('FUNCTION STATS')).toContain('"command" ["FCALL" "f"]')
+  expect(room.say('FUNCTION STATS', room.connect())).toContain('"secret"')
 })

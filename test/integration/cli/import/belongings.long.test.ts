@@ -59,3 +59,17 @@ test('a user comes that is created while it follows, and both sides close idle c
   })
   expect(await ask(target, 'CONFIG SET timeout 0', 'AUTH late a', 'GET k')).toBe('v')
 })
+
+test('a login that sees only its own keys at the source is warned of that', async () => {
+  const [source, target] = await Promise.all([startServer('holdfast'), startServer('holdfast')])
+  await ask(
+    source,
+    'SET shop:1 v',
+    'SET billing:1 v EX 900',
+    'ACL SETUSER shop on >a ~shop:* +@all -@dangerous +info',
+  )
+  const warning = 'may read only some keys'
+  expect((await holdfast('import', at(source), at(target), '--dry-run')).err).not.toContain(warning)
+  expect((await holdfast('import', `redis://shop:a@${at(source)}`, at(target))).err).toContain(warning)
+  expect(await ask(target, 'KEYS *')).toEqual(['shop:1'])
+})
