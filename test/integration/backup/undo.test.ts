@@ -67,7 +67,7 @@ test('an undo that the target will not take is refused before the backup is load
   const undo = async (...flags: string[]) =>
     (await holdfast('restore', at(server), '--before-flush', ...flags)).err
   expect(await undo()).toMatch(/^(?!.*Loading).*holds 1 key;/s)
-  await ask(server, 'ACL SETUSER default -flushdb')
+  await ask(server, 'ACL SETUSER default -flushdb -scan')
   expect(await undo('--replace')).toMatch(/^(?!.*Loading).*--replace cannot delete/s)
   await ask(server, 'SELECT 1', 'DEL a')
   expect(await undo()).toContain('Loading')
