@@ -5,6 +5,8 @@ import type { Edit, Rule } from '../rules.ts'
 const CORE = 'server/cluster/core'
 const COMMIT = `${CORE}/ownership/slot-commit.ts`
 const OFFER = 'server/cluster/migration/offer.ts'
+const OPEN_SLOTS = 'server/cluster/routing/open-slots.ts'
+const COPIES = 'simulation/cluster-quorum/copies.test.ts'
 const REGISTERS = 'simulation/cluster/registers.test.ts'
 
 const EPOCHS_DECIDE: Edit = [
@@ -16,6 +18,24 @@ const EPOCHS_DECIDE: Edit = [
 const mend = rowsIn('simulation/cluster/mends.test.ts')
 
 export const rules: Rule[] = [
+  {
+    name: 'a target keeps what a client has written or deleted there',
+    off: [[OPEN_SLOTS, "&& this.has(nameOf(key), 'target')", '&& false']],
+    scenario: [COPIES, 'also after a failover there'],
+    fails: /expected \[ 'old', 'old'/,
+  },
+  {
+    name: 'a source serves no copy of a slot that is in doubt',
+    off: [['server/cluster/routing/router.ts', 'this.openSlots.isInDoubt(slot)', 'false']],
+    scenario: [COPIES, 'has undone even the opening of the slot'],
+    fails: /to deeply equal/,
+  },
+  {
+    name: "in a slot that is in doubt, MIGRATE leaves the target's copy unless the source has written the key",
+    off: [['server/migration/migrations.ts', '&& !parcel.mayBeOlder', '']],
+    scenario: [COPIES, 'has undone the moves'],
+    fails: /expected \[ 'new', '\$-1', 'old'/,
+  },
   {
     name: 'a source dials the target again when another node has its address',
     off: [
