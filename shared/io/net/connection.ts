@@ -7,6 +7,7 @@ import { userNamesOf } from '../tls/certificate-names.ts'
 import { formatAddress } from './bind-address.ts'
 import { closeAfterPeer, closeAfterSending } from './closing.ts'
 import { Greeting } from './greeting.ts'
+import { setPaused } from './pausing.ts'
 import { readInto } from './read-into.ts'
 import { descriptorOf, queuedBelow } from './socket-handle.ts'
 import { writeCopy } from './write-copy.ts'
@@ -185,7 +186,6 @@ export class Connection extends HoldingConnection implements Accepted {
   }
 
   pause(paused: boolean): void {
-    if (paused) this.socket.pause()
-    else this.socket.resume()
+    setPaused(this.socket, paused)
   }
 }

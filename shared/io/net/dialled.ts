@@ -7,6 +7,7 @@ import type { Transport } from '../../ports/transport.ts'
 import { formatAddress } from './bind-address.ts'
 import { closeAfterSending } from './closing.ts'
 import { type DialOptions, dial, failureOf } from './dial.ts'
+import { setPaused } from './pausing.ts'
 import { onreadOf } from './read-into.ts'
 import { descriptorOf } from './socket-handle.ts'
 import { writeNow } from './write-now.ts'
@@ -70,7 +71,6 @@ export class Dialled implements Transport {
   }
 
   pause(paused: boolean): void {
-    if (paused) this.socket.pause()
-    else this.socket.resume()
+    setPaused(this.socket, paused)
   }
 }

@@ -1,6 +1,7 @@
 /** One client's socket in an I/O thread: it stores what the system does not accept, and reports progress. */
 import type { Socket } from 'node:net'
 import { closeAfterPeer, closeAfterSending } from '../../../../shared/io/net/closing.ts'
+import { setPaused } from '../../../../shared/io/net/pausing.ts'
 import { writeCopy } from '../../../../shared/io/net/write-copy.ts'
 import { writeNow } from '../../../../shared/io/net/write-now.ts'
 import { IN_TRANSIT_BYTES } from '../../../../shared/net/holding-connection.ts'
@@ -74,8 +75,7 @@ export class ServedSocket {
     switch (order) {
       case Order.read:
         this.reads = value === 1
-        if (this.reads) socket.resume()
-        else socket.pause()
+        setPaused(socket, !this.reads)
         break
       case Order.keepAlive:
         socket.setKeepAlive(true, value)
