@@ -21,8 +21,7 @@ export const EXCUSES = {
   'ended proxy': 'A proxy that ends takes its connections with it.',
   'closed without a quorum':
     'Without quorum writes, an accident closes those that may have lost writes or messages.',
-  'primary without users':
-    'Replicas keep their shared users and settings under a primary that has lost all of them',
+  'primary without users': 'gets them back from the replicas that have kept running',
   'clocks apart': "needs the primaries' clocks to agree within 5 s.",
   evicted: 'Keys still expire and are evicted',
   'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
