@@ -73,6 +73,10 @@ export class SlotMigrations {
     convertMarkerKeys(engine)
     for (const { slots, commit } of listMarkers(metadata)) {
       const slot = slots[0]!
+      // An export that was ordered before now would pass for the marker's job, and serve offered slots.
+      for (const job of this.isRecovered ? [] : this.running)
+        if (job instanceof SlotExport && !job.isOffered && slots.some(each => job.has(each)))
+          job.end('failed', 'An earlier migration has not ended')
       if (leftovers.has(slot) || this.jobOf(slot) !== undefined) continue
       // The data of another shard: from a backup, or of a replica that had moved and was promoted by force.
       const { shardId } = cluster.topology.myself

@@ -231,3 +231,21 @@ test.each([
   it.until(() => it.a.slice(1).some(isPrimary))
   expect(it.a.slice(1).map(isPrimary)).toEqual([n === 2, n === 1])
 })
+
+test('a migration that is ordered before a restarted source leads does not hide its offer', () => {
+  const it = new Scene(3, [MODE, 'cluster-require-full-coverage no'])
+  const [[source, ...replicas], [target]] = [it.a, it.b]
+  it.demand(source, `SET ${KEY} 1`)
+  it.migrate(source, target)
+  it.reach(() => it.job(source).state === 'committing')
+  it.cut([...it.b, ...it.nodesOf(2)], it.a)
+  for (const server of it.a) server.kill()
+  source.boot()
+  it.until(() => source.isReady)
+  expect(it.migrate(source, target)).toBe('+OK')
+  for (const server of replicas) server.boot()
+  it.until(() => source.node.slotMigrations.isRecovered)
+  expect([...source.node.server.migratingKeys.pausedSlots], 'the target may have the slot').toEqual([SLOT])
+  it.heal()
+  it.until(() => it.ask(it.owner(KEY), `GET ${KEY}`) === ONE)
+})
