@@ -26,7 +26,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['server/commands/server/', 'differential/{config,debug,info,saving}', 'unit/commands/observing'],
   ['{server/backup,cli/backups}/', '*/backup'],
   [
-    'server/{catalog,shared-config}/',
+    'server/{catalog,libraries,shared-config}/',
     'simulation/sharing/',
     'unit/node/metadata',
     'integration/cli/settings',
