@@ -131,7 +131,7 @@ export class Operator {
       newDisk = null
       if (leaver) await removeNodes(op, [id]).catch(error => this.setClocksAfter(error))
       // The tool says that it must not start with its nodes.conf, which a new disk may have got.
-      const keepsId = ({ disk }: Machine) => disk.text('/nodes.conf')?.includes(id) === true
+      const keepsId = ({ disk }: Machine) => disk.text('nodes.conf')?.includes(id) === true
       const at = servers.findIndex(each => each.disk === oldDisk || (each === leaver && keepsId(each)))
       if (at >= 0) servers.splice(at, 1)[0]!.kill()
       this.replacement = null

@@ -84,6 +84,7 @@ test('a condition lacks an alert only if it is brief or chosen, or if only a too
     'versions-differ',
     'primaries-gathered',
     'quorums-differ',
+    'libraries-differ',
     'nodes-moved',
     'node-suspected',
   ])
