@@ -2,6 +2,7 @@
 import { factName, valuesOf } from '../../server/backup/facts.ts'
 import { flushesIn, HOUR_MS, restoresIn, shardOf, suffixOf, UNSHARDED } from '../../server/backup/layout.ts'
 import {
+  abandonedFor,
   type Deployment,
   type Folder,
   lineageOf,
@@ -25,6 +26,8 @@ export interface History {
   readonly head: Deployment
   readonly folders: readonly Folder[]
   readonly hasHadKeys: boolean
+  /** That of a detached replica which is attached again. It is taken only by its name. */
+  readonly isAbandoned: boolean
 }
 
 function idOf({ name }: Folder): string {
@@ -54,7 +57,9 @@ export class Owners {
   private constructor(store: StoreReader, all: readonly Deployment[]) {
     this.store = store
     this.all = all
-    this.histories = all.filter(each => !all.some(heir => succeeds(heir, each))).map(each => this.upTo(each))
+    this.histories = all
+      .filter(each => !all.some(heir => succeeds(heir, each, all)))
+      .map(each => this.upTo(each))
   }
 
   static async of(store: StoreReader): Promise<Owners> {
@@ -119,7 +124,8 @@ export class Owners {
       all.some(fits) ? all.filter(fits) : all
     const covers = ({ head }: History): boolean =>
       lineageOf(head, this.all).some(each => hasBegun(each, atMs)) && atMs <= head.endMs + SILENCE_MS
-    const withKeys = narrow(this.histories, each => each.hasHadKeys)
+    const used = narrow(this.histories, each => !each.isAbandoned)
+    const withKeys = narrow(used, each => each.hasHadKeys)
     if (withKeys.length < 2) return withKeys
     if (atMs !== LATEST) return narrow(withKeys, covers)
     const isCopy = await Promise.all(withKeys.map(each => this.isHalfRestored(each)))
@@ -127,11 +133,12 @@ export class Owners {
   }
 
   /** Such as `main.1f2e3d4c (db-1:6379 in /var/lib/holdfast, until 2026-03-01T14:30:00.000Z)`. */
-  async describe({ id, head, hasHadKeys }: History): Promise<string> {
+  async describe({ id, head, hasHadKeys, isAbandoned }: History): Promise<string> {
     const facts = [
       await this.placeOf(head),
       `until ${timeText(head.endMs)}`,
       hasHadKeys ? '' : 'never had keys',
+      isAbandoned ? 'abandoned' : '',
     ]
     return `${id} (${facts.filter(Boolean).join(', ')})`
   }
@@ -142,7 +149,8 @@ export class Owners {
 
   private upTo(head: Deployment): History {
     const folders = lineageOf(head, this.all).flatMap(each => each.folders)
-    return { id: idOf(folders[0]!), head, folders, hasHadKeys: folders.some(mayHaveKeys) }
+    const isAbandoned = abandonedFor(head, this.all) !== undefined
+    return { id: idOf(folders[0]!), head, folders, hasHadKeys: folders.some(mayHaveKeys), isAbandoned }
   }
 
   /** '' if it is not known, or encrypted with another key. */

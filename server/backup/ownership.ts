@@ -101,21 +101,37 @@ function isInPlaceOf(heir: Deployment, former: Deployment): boolean {
 }
 
 /**
+ * If it is the history of a detached replica that is attached again: the deployment that it has come from
+ * and gone back to. An abandoned history continues no other, and none continues it.
+ */
+export function abandonedFor(branch: Deployment, all: readonly Deployment[]): Deployment | undefined {
+  const into = branch.facts.findLast(({ kind }) => kind === 'into')
+  if (into === undefined || branch.endMs > into.timeMs + OVERLAP_MS) return undefined
+  const origins = closure(branch, all, (each, origin) => foundedWith(each, 'from', namesOf(origin)))
+  const joined = ownerOf(into.value, origins)
+  return joined !== undefined && joined.beganMs < branch.beganMs ? joined : undefined
+}
+
+function namesOf({ facts, folders }: Deployment): string[] {
+  return [...folders.map(({ name }) => name), ...(facts.length === 0 ? [UNOWNED] : [])]
+}
+
+/**
  * Whether `heir` may be the same one, wiped or moved: it has a place or the files of the other, and that
  * one has not gone on beside it, as the original of a copy does, or only until it became its replica.
  */
-export function succeeds(heir: Deployment, former: Deployment): boolean {
+export function succeeds(heir: Deployment, former: Deployment, all: readonly Deployment[]): boolean {
   const graceMs = heir.endMs - former.endMs > SILENCE_MS ? OVERLAP_MS : 0
   const joined = former.facts.findLast(({ kind, value }) => kind === 'into' && ownerOf(value, [heir]))
   const untilMs = Math.max(heir.beganMs + graceMs, joined ? joined.timeMs + OVERLAP_MS : 0)
   if (former.beganMs >= heir.beganMs || former.endMs > untilMs) return false
-  const names = [...former.folders.map(({ name }) => name), ...(former.facts.length === 0 ? [UNOWNED] : [])]
-  return foundedWith(heir, 'from', names) || isInPlaceOf(heir, former)
+  if (abandonedFor(heir, all) || abandonedFor(former, all)) return false
+  return foundedWith(heir, 'from', namesOf(former)) || isInPlaceOf(heir, former)
 }
 
 /** Not a copy of its files that has begun beside an established heir. */
 function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
-  const heirs = all.filter(each => succeeds(each, former))
+  const heirs = all.filter(each => succeeds(each, former, all))
   const isLate = ({ beganMs }: Deployment): boolean =>
     heirs.some(other => other.beganMs + SILENCE_MS < beganMs && other.endMs > beganMs)
   return heirs.filter(heir => isInPlaceOf(heir, former) || !isLate(heir))
@@ -130,6 +146,19 @@ export function claimantsOf(former: Deployment, all: readonly Deployment[]): Dep
 /** A deployment and its predecessors, the latest first. */
 export function lineageOf(deployment: Deployment, all: readonly Deployment[]): Deployment[] {
   const inherits = (heir: Deployment, former: Deployment): boolean =>
-    succeeds(heir, former) && heirsOf(former, all).includes(heir)
+    succeeds(heir, former, all) && heirsOf(former, all).includes(heir)
   return closure(deployment, all, inherits).sort((a, b) => b.beganMs - a.beganMs)
+}
+
+/**
+ * From when the retention of a predecessor counts: it has ended, and its first heir has begun. The next one
+ * in the lineage need not be an heir, because it may have run beside it.
+ */
+export function succeededMs(
+  former: Deployment,
+  lineage: readonly Deployment[],
+  all: readonly Deployment[],
+): number {
+  const heirs = heirsOf(former, all).filter(heir => lineage.includes(heir))
+  return Math.max(former.endMs, Math.min(...heirs.map(({ beganMs }) => beganMs)))
 }

@@ -22,6 +22,7 @@ import {
   timeIn,
 } from './layout.ts'
 import {
+  abandonedFor,
   claimantsOf,
   type Deployment,
   type Folder,
@@ -29,6 +30,7 @@ import {
   ownerOf,
   readDeployments,
   SILENCE_MS,
+  succeededMs,
 } from './ownership.ts'
 import {
   type Events,
@@ -50,6 +52,7 @@ const UPLOAD_MAX_MS = 24 * HOUR_MS
 const DEFAULT_RETENTION_S = 7 * 86_400
 /** Of the flushes in a hole so many stay listed, so that an undo does not take an earlier one for them. */
 const LOST_FLUSHES_MAX = 8
+const GO_LAST: readonly Fact['kind'][] = ['into', 'from', 'place']
 
 export interface Situation extends Limits {
   readonly timeline: string
@@ -208,7 +211,8 @@ export class Pruning {
   }
 
   /**
-   * Shards that have left the cluster, and the deployment's predecessors, have no archiver. They go whole.
+   * Shards that have left the cluster, the deployment's predecessors, and the histories that its replicas
+   * have abandoned have no archiver. They go whole.
    * Returns the end of the last one for which there was no room.
    */
   private *pruneEnded(spans: readonly Span[]): Task<number> {
@@ -221,13 +225,20 @@ export class Pruning {
     const hasExpired = ({ name, endMs }: Folder): boolean =>
       endMs < nowMs - now.retentionMs && !now.live.includes(shardOf(name))
     yield* this.erase(ours.folders.filter(hasExpired))
+    const isOver = (ended: Deployment, sinceMs: number): boolean =>
+      nowMs - sinceMs > Math.max(now.retentionMs, retentionMsOf(ended), SILENCE_MS)
+    const branchesOf = (origin: Deployment): Deployment[] =>
+      all.filter(each => abandonedFor(each, all) === origin)
+    for (const branch of lineage.flatMap(branchesOf))
+      if (isOver(branch, branch.endMs)) yield* this.erase(branch.folders)
     // The oldest first, because it may be known only through the next.
     while (lineage.length > 1) {
       const oldest = lineage.at(-1)!
-      const askedMs = Math.max(now.retentionMs, retentionMsOf(oldest), SILENCE_MS)
       const isWanted = (heir: Deployment): boolean =>
         !lineage.includes(heir) && nowMs - heir.beganMs <= retentionMsOf(heir)
-      if (nowMs - lineage.at(-2)!.beganMs <= askedMs || claimantsOf(oldest, all).some(isWanted)) break
+      if (!isOver(oldest, succeededMs(oldest, lineage, all)) || claimantsOf(oldest, all).some(isWanted)) break
+      // Without it, nobody would delete them.
+      if (branchesOf(oldest).some(branch => !isOver(branch, branch.endMs))) break
       yield* this.erase(oldest.folders)
       lineage.pop()
     }
@@ -263,12 +274,12 @@ export class Pruning {
     return dropped[0]?.endMs ?? 0
   }
 
-  /** The places go last: after an interruption, they still say whose the rest is. */
+  /** The facts that say whose it is go last, so that the next pass can finish an interrupted one. */
   private *erase(folders: readonly Folder[]): Task {
     for (const { name } of folders) yield* new StoredFolder(this.lane, name).removeHistory()
     for (const { name, facts } of folders) {
       const folder = new StoredFolder(this.lane, name)
-      for (const fact of facts.toReversed().sort((a, b) => +(a.kind === 'place') - +(b.kind === 'place')))
+      for (const fact of facts.toReversed().sort((a, b) => GO_LAST.indexOf(a.kind) - GO_LAST.indexOf(b.kind)))
         yield* folder.remove(factName(fact))
       if (facts.length > 0)
         this.log.notice(`Backup: the earlier history ${name} has expired, and is deleted.`)
