@@ -1,7 +1,7 @@
 /** Deletes the data of a primary, also where FLUSHALL and FLUSHDB are renamed away or forbidden. */
 import { Mistake } from '../../mistake.ts'
-import { linesOf } from '../connect/fields.ts'
-import type { Session } from '../connect/session.ts'
+import { linesOf, parseInfo } from '../connect/fields.ts'
+import { type Session, textOf } from '../connect/session.ts'
 import { errorIn, listIn, Pipeline, type Value } from '../connect/values.ts'
 import { sentence } from '../failure.ts'
 import type { Scope } from './key-filter.ts'
@@ -11,27 +11,47 @@ const SCAN_KEYS = '1000'
 /** The ways to delete, the fastest first. UNLINK and DEL take the keys of a SCAN. */
 type Way = 'FLUSHALL' | 'FLUSHDB' | 'UNLINK' | 'DEL'
 
+interface Refusal {
+  readonly refusal: string
+}
+
 /**
  * Changes nothing. Without any way, it returns the last refusal.
  * @param key one that this server would take
  */
-export async function wayToEmpty(
-  session: Session,
-  dbs: Scope['dbs'],
-  key: string,
-): Promise<Way | { readonly refusal: string }> {
+export async function wayToEmpty(session: Session, dbs: Scope['dbs'], key: string): Promise<Way | Refusal> {
   const refusalOf = async (...words: string[]): Promise<string | null> => {
     await session.ask('MULTI')
     const error = await session.errorOf(...words)
     await session.ask('DISCARD')
-    return error === null || error.startsWith('OOM') ? null : error.replace(/, with args .*/s, '')
+    return error === null || error.startsWith('OOM') ? null : withoutArguments(error)
   }
   if (dbs === null && (await refusalOf('FLUSHALL', 'ASYNC')) === null) return 'FLUSHALL'
   if ((await refusalOf('FLUSHDB', 'ASYNC')) === null) return 'FLUSHDB'
-  const ofScan = await refusalOf('SCAN', '0')
-  if (ofScan === null && (await refusalOf('UNLINK', key)) === null) return 'UNLINK'
-  const refusal = ofScan ?? (await refusalOf('DEL', key))
-  return refusal === null ? 'DEL' : { refusal }
+  // SCAN hides the keys outside a user's patterns. Only a pattern for all keys takes both of these.
+  const keys = [key, `\x01{${key}}\x02`]
+  const way = (await refusalOf('UNLINK', ...keys)) === null ? 'UNLINK' : 'DEL'
+  const ofKeys = (await refusalOf('SCAN', '0')) ?? (await refusalOf(way, ...keys))
+  if (ofKeys !== null) return { refusal: ofKeys }
+  const indexes = dbs?.includes(0) === false ? [] : await indexNames(session)
+  if ('refusal' in indexes) return indexes
+  const refusal = indexes.length === 0 ? null : await refusalOf('FT.DROPINDEX', 'index')
+  return refusal === null ? way : { refusal }
+}
+
+/** FT._LIST is in `@admin`. INFO counts the indexes too, and that of Holdfast names them. */
+async function indexNames(session: Session): Promise<string[] | Refusal> {
+  const [reply] = await session.exchange(new Pipeline().add(['FT._LIST']))
+  const error = errorIn(reply)
+  if (error === null) return listIn(reply)
+  const info = parseInfo(textOf(await session.call('INFO', 'everything')))
+  const rows = linesOf(info, /^search_index_(.*)$/).filter(([, { docs }]) => docs !== undefined)
+  if (rows.length < Number(info.search_number_of_indexes)) return { refusal: withoutArguments(error) }
+  return rows.map(([name]) => decodeURIComponent(name))
+}
+
+function withoutArguments(error: string): string {
+  return error.replace(/, with args .*/s, '')
 }
 
 export async function empty(session: Session, dbs: Scope['dbs'], way: Way): Promise<void> {
@@ -54,8 +74,10 @@ async function deleteAll(session: Session, db: number, command: Way): Promise<vo
     if (error) throw new Mistake(sentence(`${session.where} refused ${requests[0]![0]}: ${error}`))
     return replies
   }
-  const [indexes] = db === 0 ? await session.exchange(new Pipeline().add(['FT._LIST'])) : []
-  await send(listIn(indexes).map(name => ['FT.DROPINDEX', name]))
+  const indexes = db === 0 ? await indexNames(session) : []
+  if ('refusal' in indexes)
+    throw new Mistake(sentence(`${session.where} refused FT._LIST: ${indexes.refusal}`))
+  await send(indexes.map(name => ['FT.DROPINDEX', name]))
   let cursor = '0'
   do {
     const [next, keys] = listIn<Value>((await send([['SCAN', cursor, 'COUNT', SCAN_KEYS]]))[0])

@@ -21,3 +21,29 @@ test.each(['FLUSHALL', 'FLUSHALL FLUSHDB', 'FLUSHALL FLUSHDB UNLINK FUNCTION'])(
   expect(it.ask(replica, 'GET k')).toContain('saved')
   expect(it.ask(replica, 'FT._LIST').match(/kept|later/g)).toEqual(['kept'])
 })
+
+/** The user may not flush, and the server has a key and an index that differ from the file's. */
+async function replaceAs(rules: string) {
+  const it = new Trio('', 1)
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-renamed-'))
+  const [primary] = it.servers
+  const url = `redis://ops:secret@${primary.host}:6379`
+  const file = join(directory.path, 'a.rdb')
+  it.demand(primary, 'SET a saved', 'FT.CREATE idx SCHEMA saved TAG')
+  await holdfast(it.world, ['backup', file, '-q', '-u', `${primary.host}:6379`])
+  it.demand(primary, 'MSET a wrong other x', 'FT.DROPINDEX idx', 'FT.CREATE idx SCHEMA wrong TAG')
+  it.demand(primary, `ACL SETUSER ops on >secret +@all -flushall -flushdb ${rules}`)
+  const { code, stderr } = await holdfast(it.world, ['restore', file, '--replace', '-q', '-u', url])
+  const left = ['GET a', 'FT.INFO idx'].map(line => it.ask(primary, line).match(/saved|wrong/)[0])
+  return { code, stderr, left }
+}
+
+test('without FT._LIST, the indexes are replaced too', async () => {
+  expect(await replaceAs('~* -ft._list')).toEqual({ code: 0, stderr: '', left: ['saved', 'saved'] })
+})
+
+test.each(['~* -ft.dropindex', '~[0-9a-f]*'])('a user with %s is refused beforehand', async rules => {
+  const { code, stderr, left } = await replaceAs(rules)
+  expect(stderr).toMatch(/is unchanged: --replace cannot delete .*NOPERM/)
+  expect({ code, left }).toEqual({ code: 1, left: ['wrong', 'wrong'] })
+})
