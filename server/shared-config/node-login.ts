@@ -16,20 +16,30 @@ export function provideNodeUser({ host: { users }, store }: Server): void {
 }
 
 /** The nodes' user as a file has it. If none of its passwords is `masterauth`, an edit has replaced them. */
-export function withoutFormerSecret({ host: { users }, store }: Server, user: User): User {
+export function withoutFormerSecret({ host: { users }, logger, store }: Server, user: User): User {
   const password = store.text('masteruser') === NODE_USER ? store.text('masterauth') : ''
   if (password === '' || user.hashes().length === 0 || user.admits(latin1Bytes(password))) return user
+  logger.warning(
+    `Shared config: the passwords of the user ${NODE_USER} in this server's files are ignored, because ` +
+      'masterauth is not among them. If other nodes still log in with one, add masterauth to that line as ' +
+      'a further password. Otherwise remove the line.',
+  )
   return users.draft(NODE_USER, ['resetpass', `>${password}`], user) as User
 }
 
 /**
- * CONFIG REWRITE cannot change a command line or an included file. So a server remembers which secret a
- * command has replaced by which, and goes by its main file if the next start finds just that pair.
+ * CONFIG REWRITE cannot change a command line or an included file. So a server remembers that a command has
+ * replaced the secret from there, and goes by its main file whenever a start finds that secret again.
  */
 export class ReplacedSecret {
-  /** A digest of both, for the state file. */
-  pair: string | undefined
-  private given = ''
+  /**
+   * For the state file: the digest of the replaced secret. Until a start finds the main file changed, the
+   * digest of the secret that it overrode there follows, because that one has never been in force.
+   */
+  digests: string | undefined
+  /** The digests of what this start has found outside the main file, and in it. */
+  private outside = ''
+  private inFile = ''
   private readonly server: Server
 
   constructor(server: Server) {
@@ -37,25 +47,30 @@ export class ReplacedSecret {
   }
 
   /** At the start. */
-  load(pair: string | undefined): void {
+  load(digests: string | undefined): void {
     const { logger, store } = this.server
     const [inFile] = store.overridden('masterauth') ?? []
-    this.given = store.text('masterauth')
-    if (inFile === undefined || pair !== this.pairWith(inFile)) return
-    this.pair = pair
+    const [replaced, unused] = digests?.split(' ') ?? []
+    this.digests = digests
+    this.outside = digestOf(store.text('masterauth'))
+    this.inFile = digestOf(inFile ?? '')
+    if (inFile === undefined || replaced !== this.outside || unused === this.inFile) return
+    this.digests = replaced
     store.put('masterauth', [inFile])
     logger.notice(
       'Shared config: the masterauth from outside the main file has been replaced, and is ignored.',
     )
   }
 
-  changed(): void {
-    const { store } = this.server
-    if (store.givenElsewhere('masterauth')) this.pair = this.pairWith(store.text('masterauth'))
-  }
-
-  private pairWith(secret: string): string {
-    return digestOf(JSON.stringify([this.given, secret]))
+  /** Returns whether there is something new to save. */
+  changed(): boolean {
+    const { digests, inFile, outside, server } = this
+    if (!server.store.givenElsewhere('masterauth')) return false
+    const present = digestOf(server.store.text('masterauth'))
+    if (present === outside) this.digests = undefined
+    else if (present === inFile) this.digests = outside
+    else if (digests !== outside) this.digests = `${outside} ${inFile}`
+    return this.digests !== digests
   }
 }
 

@@ -71,7 +71,7 @@ export class SharedState {
       entries: this.ledger.all().filter(({ kind }) => kind !== 'script'),
       edits: this.edits.all().filter(edit => this.pendingEdit(edit)),
       ...this.own.saved(),
-      replacedSecret: this.secret.pair,
+      replacedSecret: this.secret.digests,
       ...(this.isSuperseded && { superseded: true }),
     }))
     this.own = new OwnFiles(server)
@@ -80,8 +80,7 @@ export class SharedState {
       server.metadata.listen(kind, (names, isWhole) => this.heard(kind, names, isWhole))
     server.store.onChange('dir', () => this.save())
     server.store.onChange('masterauth', () => {
-      this.secret.changed()
-      this.isUnsaved ||= this.secret.pair !== undefined
+      if (this.secret.changed()) this.isUnsaved = true
     })
   }
 
