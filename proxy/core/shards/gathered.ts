@@ -10,7 +10,7 @@ import { Assembly, type Recipe } from './assembly.ts'
 import type { Call } from './call.ts'
 import type { Leg } from './leg.ts'
 import type { Legs } from './legs.ts'
-import { errandMax } from './sizes.ts'
+import { wholeRepliesMax } from './sizes.ts'
 
 /** Beyond so many bytes of replies that wait for an earlier one, only that one's shard is read. */
 export const HELD_MAX: number = 4 * WINDOW
@@ -100,12 +100,14 @@ export class Gathered {
 
   /** Whether they take more than the budget allows, and would go on growing. */
   exceedsBudget(legs: Legs): boolean {
-    const { budget, bytes } = this
+    const { budget, bytes, recipe } = this
     if (bytes <= HELD_MAX || this.isReady) return false
-    if (this.recipe === null) return budget.isUsedUp || bytes > errandMax(budget)
+    if (recipe === null) return bytes > wholeRepliesMax(budget)
     if (!budget.isUsedUp) return false
     const { awaited } = this
-    return awaited !== undefined && !legs.all().some(({ calls }) => calls[0] === awaited)
+    // Other calls, such as ASKING, have small replies.
+    const isNext = ({ calls }: Leg): boolean => calls.find(call => recipe.calls.includes(call)) === awaited
+    return awaited !== undefined && !legs.all().some(isNext)
   }
 
   /** The errand has ended. */

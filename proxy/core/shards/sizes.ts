@@ -25,6 +25,15 @@ export function errandMax(budget: Budget): number {
   return requestMax(budget) / 2
 }
 
+/**
+ * The most for the replies that an errand holds whole. It keeps its quarter when others have used up the
+ * budget. But many quarters have no bound, so it gets nothing beyond twice the budget.
+ */
+export function wholeRepliesMax(budget: Budget): number {
+  if (budget.bytes > 2 * budget.most) return 0
+  return budget.isUsedUp ? budget.most / 4 : errandMax(budget)
+}
+
 /** What a request counts against `errandMax`. */
 export function weightOf(args: Args): number {
   return args.extent() + ARGUMENT_BYTES * args.argc + REQUEST_BYTES
