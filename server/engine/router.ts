@@ -20,12 +20,18 @@ export interface Router {
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
 }
 
+/** What at the target is known to be at least as new as the source's copy of a key. */
+export type Yielding = 'nothing' | 'a write' | 'any copy'
+
+/** Begins the error by which a target refuses a copy of a key that a client has written there. */
+export const CONFLICT = 'CONFLICT'
+
 /** What is known about the two copies that a key may have while its slot moves key by key. */
 export interface KeyCopies {
-  /** At the target: a client has written or deleted it here, so a copy that arrives now is older. */
-  hasNewer(key: Uint8Array): boolean
-  /** At the source: if the target has it too, that copy is at least as new. */
-  mayBeOlder(key: Uint8Array): boolean
+  /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
+  wasWritten(key: Uint8Array): boolean
+  /** At the source. */
+  yieldsTo(key: Uint8Array): Yielding
   /** Runs the change by which a key arrives or leaves, which is no write of a client. */
   move(key: Uint8Array, change: () => void): void
   /** Runs CLUSTER SETSLOT. */

@@ -17,6 +17,7 @@ import { isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
+import { CONFLICT, type Yielding } from '../engine/router.ts'
 import type { Server } from '../engine/server.ts'
 import type { OutcomeWait } from '../engine/waiting/outcome-wait.ts'
 
@@ -27,8 +28,8 @@ export type Parcel = {
   payload: Uint8Array
   /** Wall-clock ms, or -1. */
   expireAt: number
-  /** A copy that the target has already stays, and the key then counts as arrived. */
-  mayBeOlder: boolean
+  /** If the target has that, it stays, and the key counts as arrived. */
+  yieldsTo: Yielding
 }
 
 type MigrationRequest = {
@@ -182,6 +183,12 @@ const CONNECTING = 'IOERR error or timeout connecting to the client'
 const WRITING = 'IOERR error or timeout writing to target instance'
 const READING = 'IOERR error or timeout reading to target instance'
 
+/** Whether the target's error says that it has something newer than the parcel. */
+function isSuperseded({ yieldsTo }: Parcel, error: string): boolean {
+  if (error.startsWith(CONFLICT)) return yieldsTo !== 'nothing'
+  return yieldsTo === 'any copy' && error.startsWith('BUSYKEY')
+}
+
 /** One running MIGRATE: what was sent, what the target replied, and how it ends. */
 class Migration {
   readonly request: MigrationRequest
@@ -239,7 +246,7 @@ class Migration {
       const { key, payload, expireAt } = parcel
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
       const words = [asking ? 'RESTORE-ASKING' : 'RESTORE', key, String(ttl), payload]
-      this.ask(parcel, replace && !parcel.mayBeOlder ? [...words, 'REPLACE'] : words)
+      this.ask(parcel, replace && parcel.yieldsTo !== 'any copy' ? [...words, 'REPLACE'] : words)
     }
     this.sent = true
     this.unsent = target.client.unsentBytes
@@ -252,7 +259,7 @@ class Migration {
   }
 
   private replied(parcel: Parcel | null, reply: Reply): void {
-    const failed = isError(reply) && !(parcel?.mayBeOlder && reply.error.startsWith('BUSYKEY'))
+    const failed = isError(reply) && !(parcel !== null && isSuperseded(parcel, reply.error))
     if (failed) this.refusal ??= reply.error
     if (parcel === null) this.preludeFailed ||= failed
     else if (!failed && !this.preludeFailed) this.arrived.push(parcel)

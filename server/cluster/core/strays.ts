@@ -7,7 +7,7 @@
  * tentative ones, which count only in a shard that has accepted a loss, and has not heard their leader since.
  *
  * The loss can also undo that the source has opened a slot. So a target names the slots of which it has got
- * keys, and an owner that has accepted a loss takes these for open.
+ * keys, and an owner that accepts a loss takes those that it has heard of for open.
  */
 import { type Extensions, HoldfastFlag } from '../bus/packet.ts'
 import { formatRanges, parseRanges } from '../slot-ranges.ts'

@@ -6,12 +6,12 @@
  * So both ends note in their metadata which keys clients write while the slot is open. A note has the node's
  * role and the generation of its sync set, which an accepted loss raises:
  *
- *   <slot>           The source has opened the slot, or the target has got a key of it.
+ *   <slot>           The target has got a key of it. At the source this note is a `SourceState` instead.
  *   <slot> <digest>  A client has written or deleted the key with that digest.
  */
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
-import type { KeyCopies } from '../../engine/router.ts'
+import type { KeyCopies, Yielding } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
 import type { SyncSetFacts } from '../core/state.ts'
 import type { Topology } from '../topology.ts'
@@ -19,6 +19,15 @@ import type { Topology } from '../topology.ts'
 const KIND = 'open-slot'
 
 type Role = 'source' | 'target'
+
+/**
+ * - `watched`: each write since the slot was opened has a note.
+ * - `doubted`: a loss was accepted after that, and no client has written since.
+ * - `unwatched`: clients may have written without notes while a target had copies, so no loss puts the slot
+ *   in doubt. It stays so until it leaves the shard.
+ */
+const SOURCE_STATES = ['watched', 'doubted', 'unwatched'] as const
+type SourceState = (typeof SOURCE_STATES)[number]
 
 export class OpenSlots implements KeyCopies {
   /** Both are set with the node's cluster. */
@@ -28,6 +37,8 @@ export class OpenSlots implements KeyCopies {
   private isMoving = false
   /** The version of the topology in which all notes are of open slots. */
   private prunedAt = -1
+  /** The slots that we have put in doubt, while they are leaving. Only an open one gets a note of that. */
+  private readonly doubted = new Set<number>()
   private readonly server: Server
   private readonly topology: Topology
 
@@ -37,6 +48,8 @@ export class OpenSlots implements KeyCopies {
     topology.onChange.push(() => {
       const isAnyOpen = topology.migrating.size + topology.importing.size > 0
       server.keyspace.state.events.setWriteWatch(isAnyOpen ? this.written : null)
+      if (this.doubted.size === 0) return
+      for (const slot of this.doubted.difference(new Set(this.leaving))) this.doubted.delete(slot)
     })
   }
 
@@ -48,7 +61,7 @@ export class OpenSlots implements KeyCopies {
     return this.server.metadata.get(KIND, name) === this.noteOf(role)
   }
 
-  /** If the metadata has no room for it, the source's copy counts. */
+  /** If the metadata has no room for it, the key counts as not written. */
   private note(name: string, role: Role): void {
     if (this.syncSet.governs && !this.has(name, role)) this.server.metadata.set(KIND, name, this.noteOf(role))
   }
@@ -71,7 +84,7 @@ export class OpenSlots implements KeyCopies {
     return slots.sort((a, b) => a - b)
   }
 
-  hasNewer(key: Uint8Array): boolean {
+  wasWritten(key: Uint8Array): boolean {
     return this.topology.importing.has(keySlot(key, 0, key.length)) && this.has(nameOf(key), 'target')
   }
 
@@ -89,35 +102,67 @@ export class OpenSlots implements KeyCopies {
 
   // At the source -------------------------------------------------------------------------------------------
 
-  /** Whether we have accepted a loss since keys of this slot of ours may have begun to leave. */
-  isInDoubt(slot: number): boolean {
-    const { arrivingElsewhere, migrating } = this.topology
-    const isLeaving = migrating.has(slot) || arrivingElsewhere.has(slot)
-    return isLeaving && this.syncSet.generation > 1 && !this.has(String(slot), 'source')
+  /** Before we serve after an accepted loss: it may have undone the move of any key that was leaving. */
+  lossAccepted(): void {
+    for (const slot of this.leaving) if (this.stateOf(slot) !== 'unwatched') this.doubted.add(slot)
+    this.prunedAt = -1
   }
 
-  mayBeOlder(key: Uint8Array): boolean {
-    if (!this.isInDoubt(keySlot(key, 0, key.length))) return false
-    return !this.server.metadata.get(KIND, nameOf(key))?.startsWith('source')
+  isInDoubt(slot: number): boolean {
+    return this.doubted.has(slot) || (this.topology.migrating.has(slot) && this.stateOf(slot) === 'doubted')
+  }
+
+  yieldsTo(key: Uint8Array): Yielding {
+    if (!this.isInDoubt(keySlot(key, 0, key.length))) return 'nothing'
+    return this.server.metadata.get(KIND, nameOf(key))?.startsWith('source') ? 'a write' : 'any copy'
   }
 
   setSlot(slot: number, change: () => void): void {
+    const { migrating } = this.topology
     this.prune()
-    const wasInDoubt = this.isInDoubt(slot)
+    const isFresh = !migrating.has(slot) && this.stateOf(slot) === undefined
     change()
-    if (!wasInDoubt && this.isInDoubt(slot) && this.mayLog()) this.note(String(slot), 'source')
+    if (isFresh && migrating.has(slot) && this.mayLog()) this.setState(slot, 'watched')
+    this.prune()
   }
 
-  /** Deletes the notes of the slots whose move is over. */
+  private get leaving(): number[] {
+    const { topology } = this
+    const slots = [...topology.migrating.keys(), ...topology.arrivingElsewhere]
+    return slots.filter(slot => topology.isOfOurShard(slot))
+  }
+
+  private stateOf(slot: number): SourceState | undefined {
+    const note = this.server.metadata.get(KIND, String(slot))
+    return SOURCE_STATES.find(state => state === note)
+  }
+
+  private setState(slot: number, state: SourceState): void {
+    if (this.syncSet.governs && this.stateOf(slot) !== state)
+      this.server.metadata.set(KIND, String(slot), state)
+  }
+
+  // At both ends --------------------------------------------------------------------------------------------
+
+  /** Brings the states of our slots up to date, and deletes the notes of the slots whose move is over. */
   prune(): void {
-    const { server, topology } = this
-    if (server.metadata.count(KIND) === 0 || this.prunedAt === topology.version || !this.mayLog()) return
-    this.prunedAt = topology.version
+    const { doubted, server, topology } = this
+    if (server.keyspace.state.isReplica) doubted.clear()
+    if (this.prunedAt === topology.version || !this.mayLog()) return
+    this.prunedAt = this.syncSet.governs ? topology.version : -1
+    for (const slot of this.leaving) {
+      if (!doubted.has(slot)) this.setState(slot, this.stateOf(slot) ?? 'unwatched')
+      else if (topology.migrating.has(slot)) this.setState(slot, 'doubted')
+    }
     for (const [name] of server.metadata.entries(KIND)) {
       const slot = Number.parseInt(name, 10)
-      if (topology.isOpen(slot) || topology.arrivingElsewhere.has(slot)) continue
+      if (topology.isOpen(slot) || doubted.has(slot)) continue
+      const isOurs = topology.isOfOurShard(slot)
+      // The move was called off, and the target may keep its copies for any length of time.
+      if (isOurs && name === String(slot) && this.stateOf(slot) !== undefined)
+        this.setState(slot, 'unwatched')
       // A target that has closed the slot with keys in it will open it again.
-      if (!topology.isOfOurShard(slot) && server.keyspace.keysInSlot(slot) > 0) this.prunedAt = -1
+      else if (!isOurs && server.keyspace.keysInSlot(slot) > 0) this.prunedAt = -1
       else server.metadata.delete(KIND, name)
     }
   }

@@ -119,7 +119,7 @@ function pack(
       key: args.bytes(i),
       payload: dumpValue(values, db, compression, fileTarget(server)),
       expireAt: db.records.expireAt,
-      mayBeOlder: !copy && server.router?.openSlots.mayBeOlder(args.view(i)) === true,
+      yieldsTo: copy || server.router === null ? 'nothing' : server.router.openSlots.yieldsTo(args.view(i)),
     })
   }
   return parcels

@@ -1,5 +1,6 @@
 /** RESTORE-ASKING: the RESTORE that a cluster node's MIGRATE sends for a slot that is being moved. */
 import { command } from '../../../shared/command/command.ts'
+import { CONFLICT } from '../../engine/router.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { restore } from './restore.ts'
 
@@ -15,8 +16,16 @@ export const restoreAsking = command<NodeContext>({
     const copies = ctx.server.router?.openSlots
     const { isReplica, loading } = ctx.server.keyspace.state
     if (copies === undefined || isReplica || loading) restore.run!(ctx, args)
-    // The source is told that it has arrived, and so deletes its older copy.
-    else if (copies.hasNewer(args.view(1))) ctx.reply.ok()
+    // Only the source can know that its copy is the older one.
+    else if (copies.wasWritten(args.view(1))) ctx.reply.error(conflict(args.text(1)))
     else copies.move(args.view(1), () => restore.run!(ctx, args))
   },
 })
+
+function conflict(key: string): string {
+  return (
+    `${CONFLICT} A client has written or deleted the key '${key.slice(0, 128)}' at the target, and ` +
+    'the source has it too. Give it the value that counts at the target, after ASKING, and ' +
+    'delete it at the source'
+  )
+}

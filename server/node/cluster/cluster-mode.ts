@@ -98,6 +98,7 @@ export class ClusterMode implements BusPort {
     const { openSlots } = router
     openSlots.syncSet = this.shard
     openSlots.mayLog = () => mayAppend(server) && this.shard.mayTakeEpoch()
+    this.shard.onLossAccepted = () => openSlots.lossAccepted()
     this.role.arrivingSlots = () => openSlots.arriving
     parts.cron.listeners.push(() => openSlots.prune())
     hideMovingSlots(server, cluster.topology, replication)

@@ -40,6 +40,8 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   cluster!: Cluster
   /** Called before this server serves, as leader or after the end of its set; and when it steps down. */
   onEstablished: (isHeld: boolean) => void = () => {}
+  /** Called before this server first serves after it has accepted a loss. */
+  onLossAccepted: () => void = () => {}
   /** Called when `isInCharge` may have become true. */
   onRecorded: () => void = () => {}
   private readonly engine: Engine
@@ -315,10 +317,12 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     this.cluster.request('adopt', this.quorum.set!.shard ?? this.describe())
     const { slotCount, configEpoch } = state.myself
     state.log.notice(`Quorum: taking over the shard's ${slotCount} slots with configEpoch ${configEpoch}.`)
+    const { epoch, generation } = this.quorum.set!
+    if (epoch === 1 && generation === this.quorum.core.leadership.lossAcceptedIn) this.onLossAccepted()
     this.onEstablished(true)
     // A loss was accepted, and the log has fallen back before a migration that the record knows as complete.
     // No marker speaks of the keys that are back, and the target may have lost its copy too.
-    if (this.quorum.set!.generation > 1) this.cluster.request('accountForKeys', false)
+    if (generation > 1) this.cluster.request('accountForKeys', false)
     this.cluster.handle({ kind: 'review' })
   }
 

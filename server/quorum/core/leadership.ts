@@ -22,6 +22,8 @@ export class Leadership {
   private candidacyEnds = 0
   /** When a primary may stand by itself; monotonic ms. */
   private quietUntil = 0
+  /** The generation that this process has last begun by accepting a loss, or 0. */
+  lossAcceptedIn = 0
   private readonly ctx: Context
   private readonly durability: Durability
   private readonly follower: Follower
@@ -87,6 +89,7 @@ export class Leadership {
         'are lost.',
     )
     ctx.emit({ type: 'giveUp' })
+    this.lossAcceptedIn = generation
     this.found(last, { generation, absorbed: rival?.origin ?? last?.absorbed, shard: last?.shard })
   }
 

@@ -22,7 +22,7 @@ export const rules: Rule[] = [
     name: 'a target keeps what a client has written or deleted there',
     off: [[OPEN_SLOTS, "&& this.has(nameOf(key), 'target')", '&& false']],
     scenario: [COPIES, 'also after a failover there'],
-    fails: /expected \[ 'old', 'old'/,
+    fails: /expected '\+OK' to match/,
   },
   {
     name: 'a source serves no copy of a slot that is in doubt',
@@ -32,9 +32,21 @@ export const rules: Rule[] = [
   },
   {
     name: "in a slot that is in doubt, MIGRATE leaves the target's copy unless the source has written the key",
-    off: [['server/migration/migrations.ts', '&& !parcel.mayBeOlder', '']],
+    off: [['server/migration/migrations.ts', "&& parcel.yieldsTo !== 'any copy'", '']],
     scenario: [COPIES, 'has undone the moves'],
     fails: /expected \[ 'new', '\$-1', 'old'/,
+  },
+  {
+    name: "only in a slot that is in doubt does a source give up its copy for the target's write",
+    off: [['server/migration/migrations.ts', "return yieldsTo !== 'nothing'", 'return true']],
+    scenario: [COPIES, 'called off at both ends'],
+    fails: /instead of rejecting/,
+  },
+  {
+    name: 'a slot whose move was called off is never in doubt',
+    off: [[OPEN_SLOTS, "if (this.stateOf(slot) !== 'unwatched') ", '']],
+    scenario: [COPIES, 'called off before an accepted loss'],
+    fails: /instead of rejecting/,
   },
   {
     name: 'a source dials the target again when another node has its address',

@@ -4,13 +4,13 @@ import { recover } from '../../../cli/cluster/recover.ts'
 import { PORT } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
 import { VirtualClient } from '../world/client.ts'
-import { isServing, KEY, Scene } from './scene.ts'
+import { isServing, KEY, Scene, SLOT } from './scene.ts'
 
 const NAMES = ['rewritten', 'deleted', 'moved', 'failed', 'unmoved']
 const keyOf = (name: string): string => `{${KEY}}${name}`
 
-function start() {
-  const it = new Scene(2, ['quorum-writes receipt', 'cluster-require-full-coverage no'])
+function start(shards = 2) {
+  const it = new Scene(shards, ['quorum-writes receipt', 'cluster-require-full-coverage no'])
   for (const name of NAMES) it.demand(it.a[0], `SET ${keyOf(name)} old`)
   return {
     it,
@@ -95,6 +95,73 @@ test('a late copy overwrites no write at the target, also after a failover there
   it.elect(it.b[1])
   it.b.push(it.b.shift()!)
   for (const name of ['rewritten', 'deleted'])
-    expect(atTarget(`RESTORE-ASKING ${keyOf(name)} 0 ${payload} REPLACE`)).toBe('+OK')
+    expect(atTarget(`RESTORE-ASKING ${keyOf(name)} 0 ${payload} REPLACE`)).toMatch(/^-CONFLICT/)
   expect(await valuesAfterFix()).toEqual(['new', '$-1', 'old', 'old', 'old'])
+})
+
+test.each([
+  ['at both ends', true, false],
+  ['at the source', false, false],
+  ['before an accepted loss', false, true],
+])('both copies of a key stay if its move was called off %s', async (_, isAtBoth, hasLoss) => {
+  const { acceptLoss, atTarget, it, migrate, stopThird, valuesAfterFix } = start()
+  const key = keyOf('rewritten')
+  it.openSlot()
+  migrate('KEYS', 'rewritten')
+  atTarget(`SET ${key} early`)
+  for (const end of isAtBoth ? [it.a[0], it.b[0]] : [it.a[0]])
+    it.demand(end, `CLUSTER SETSLOT ${SLOT} STABLE`)
+  it.demand(it.a[0], `SET ${key} new`)
+  if (hasLoss) {
+    stopThird()
+    acceptLoss()
+    it.a[0] = it.a[2]
+  }
+  it.openSlot()
+  await expect(valuesAfterFix()).rejects.toThrow(/CONFLICT .*\{b\}rewritten.*delete it at the source/)
+  expect([it.ask(it.a[0], `GET ${key}`), atTarget(`GET ${key}`)]).toEqual(['$3\r\nnew', '$5\r\nearly'])
+  atTarget(`SET ${key} new`)
+  it.ask(it.a[0], `DEL ${key}`)
+  expect(await valuesAfterFix()).toEqual(['new', 'old', 'old', 'old', 'old'])
+})
+
+test('a slot that is opened in a pause, long after an accepted loss, is not in doubt', async () => {
+  const { acceptLoss, it, migrate, stopThird, valuesAfterFix } = start()
+  stopThird()
+  acceptLoss()
+  it.world.run(3000)
+  it.a[0] = it.a[2]
+  it.demand(it.a[0], 'CLIENT PAUSE 5000 WRITE')
+  it.openSlot()
+  it.demand(it.a[0], 'CLIENT UNPAUSE')
+  migrate('COPY KEYS', 'failed')
+  expect(it.ask(it.a[0], `SET ${keyOf('failed')} new`)).toBe('+OK')
+  expect(await valuesAfterFix()).toEqual(['old', 'old', 'old', 'new', 'old'])
+})
+
+test('a write after an accepted loss counts although the source hears only later of the move', async () => {
+  const { acceptLoss, it, migrate, stopThird, valuesAfterFix } = start(3)
+  stopThird()
+  it.openSlot()
+  migrate('KEYS', 'moved')
+  it.cut([it.a[2]], [it.b[0]])
+  acceptLoss()
+  it.until(() => it.ask(it.a[2], `SET ${keyOf('moved')} new`) === '+OK')
+  it.world.network.heal()
+  it.until(() => it.a[2].node.cluster!.topology.arrivingElsewhere.has(SLOT))
+  expect(await valuesAfterFix()).toEqual(['old', 'old', 'new', 'old', 'old'])
+})
+
+test('a slot stays in doubt when its source restarts', async () => {
+  const { acceptLoss, atTarget, it, migrate, stopThird, valuesAfterFix } = start()
+  it.openSlot()
+  stopThird()
+  migrate('KEYS', 'rewritten')
+  atTarget(`SET ${keyOf('rewritten')} new`)
+  acceptLoss()
+  it.world.run(2000)
+  it.a[2].kill()
+  it.a[2].boot()
+  it.until(() => isServing(it.a[2]))
+  expect(await valuesAfterFix()).toEqual(['new', 'old', 'old', 'old', 'old'])
 })
