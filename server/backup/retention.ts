@@ -166,11 +166,18 @@ export class Pruning {
     return holes.at(-1)?.timeMs ?? 0
   }
 
-  /** The log before our first snapshot may continue a predecessor's, and stays as long as that. Else 0. */
+  /**
+   * The log before our first snapshot may continue a predecessor's, and stays as long as that. Else 0. An
+   * original that goes on beside us is no predecessor.
+   */
   private *bridgeEnd(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
-    for (const name of valuesOf(facts, 'from'))
-      if ((yield* new StoredFolder(this.lane, name).snapshots()).length > 0)
+    for (const name of valuesOf(facts, 'from')) {
+      if ((yield* new StoredFolder(this.lane, name).snapshots()).length === 0) continue
+      const all = yield* this.deployments()
+      const ours = ownerOf(this.own.name, all)
+      if (ours === undefined || ownerOf(name, lineageOf(ours, all)) !== undefined)
         return Math.min(spans[0]!.fromMs, holesIn(facts)[0]?.fromMs ?? Infinity)
+    }
     return 0
   }
 

@@ -73,3 +73,13 @@ test('a deployment with data of its own keeps its history when it follows anothe
   expect(store.names(`${own}/facts/`).join()).toContain('-into-')
   expect(store.names(`${own}/snapshots/`)).not.toEqual([])
 })
+
+test('one that stays detached deletes the records of its beginning with the backups of that time', () => {
+  const { replica, store, churn, branch } = detached()
+  const [first] = store.names(`${branch}/log/`)
+  const [timeMs, , timeline] = first.split('/').at(-1).split('-')
+  const restore = `${branch}/restores/${timeMs}-${timeline}-1-0-01234567-end`
+  store.objects.set(restore, Buffer.alloc(0))
+  churn(110, replica)
+  expect([first, restore].filter(name => store.objects.has(name))).toEqual([])
+})
