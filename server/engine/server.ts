@@ -295,10 +295,10 @@ export class Server {
     return this.clients.tally.keptBytes + this.tracking.bytes
   }
 
-  /** Names cannot be evicted, so they get at most half of maxmemory. */
+  /** Names cannot be evicted, so they get at most half of maxmemory, or 1 MiB if that is more. */
   private fitsNames(bytes: number): boolean {
     const { maxmemoryBytes } = this.settings
-    return maxmemoryBytes === 0 || this.namesMemory() + bytes <= maxmemoryBytes / 2
+    return maxmemoryBytes === 0 || this.namesMemory() + bytes <= Math.max(maxmemoryBytes / 2, 2 ** 20)
   }
 
   /** What `countedMemory` may reach: maxmemory, or less if the arena ends before that; 0 for no limit. */
