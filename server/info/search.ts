@@ -42,7 +42,7 @@ export const SEARCH: readonly InfoField<Subject>[] = [
     counter('holdfast_search_timeouts_total', 'Queries that have failed at their timeout.'),
   ),
   rows<Subject, Index>({
-    read: s => s.context.node.search.list(),
+    read: s => s.context.node.search.list().filter(({ name }) => s.showsIndex(name)),
     line: index =>
       `search_index_${labelOf(index)}:docs=${index.store.documents.size},bytes=${index.bytes},` +
       `failures=${index.failures},indexed=${index.progress.toFixed(2)}`,

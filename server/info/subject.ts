@@ -27,6 +27,8 @@ interface ClientCounts {
 }
 
 export class Subject {
+  /** Whether the reader may learn of that search index. */
+  showsIndex: (name: string) => boolean = () => true
   readonly context: NodeContext
   readonly server: Server
   readonly persistence: Persistence

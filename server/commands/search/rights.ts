@@ -75,10 +75,24 @@ function checkRequest(
     if (args.is(at - 2, 'TERMS')) checkDictionary(selectors, args, at, 'read')
 }
 
+/** Tests the names in a list of indexes: a user sees those that it may query. */
+export function visibleIndexes(ctx: NodeContext, args: Args): (index: string) => boolean {
+  const selectors = selectorsOf(ctx, args, 0)
+  return index =>
+    selectors === null || allows(selectors, ctx.node.search.catalog.prefixesOf(index) ?? [''], 'query')
+}
+
 /** For a command that changes an index only in some cases. @throws SearchError */
 export function checkChange(ctx: NodeContext, args: Args, index: string): void {
   const selectors = isReplayed(ctx.server) ? null : selectorsOf(ctx, args, 0)
   if (selectors !== null) checkIndex(selectors, index, ctx.node.search.catalog.prefixesOf(index), 'change')
+}
+
+function allows(selectors: Selector[], prefixes: readonly string[], need: Need): boolean {
+  if (need === 'query') return prefixes.some(prefix => selectors.some(each => each.mayReadKeysWith(prefix)))
+  const covers = (prefix: string, to: 'read' | 'write'): boolean =>
+    selectors.some(each => each.allowsAllKeysWith(prefix, to))
+  return prefixes.every(prefix => covers(prefix, 'read') && (need === 'create' || covers(prefix, 'write')))
 }
 
 /** Without `prefixes` there is no such index, which the command itself reports. */
@@ -88,13 +102,7 @@ function checkIndex(
   prefixes: readonly string[] | null,
   need: Need,
 ): void {
-  const covers = (prefix: string, to: 'read' | 'write'): boolean =>
-    selectors.some(each => each.allowsAllKeysWith(prefix, to))
-  const isAllowed =
-    need === 'query'
-      ? prefixes?.some(prefix => selectors.some(each => each.mayReadKeysWith(prefix)))
-      : prefixes?.every(prefix => covers(prefix, 'read') && (need === 'create' || covers(prefix, 'write')))
-  if (isAllowed === false)
+  if (prefixes !== null && !allows(selectors, prefixes, need))
     throw new SearchError(
       `NOPERM To ${need} the index ${quoted(index)} takes the right to ${NEEDS[need]} with its prefixes`,
     )

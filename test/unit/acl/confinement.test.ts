@@ -15,7 +15,10 @@ import { NEW_VALUES } from '../../support/all-types.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/security.md'), 'utf8')
-const RULES = /`user shop on >secret (.*?)`/.exec(page)![1]
+const RULES = /`user shop on >secret (.*?)`/.exec(page)![1].replaceAll('\\|', '|')
+
+/** These are `@dangerous`, and confined all the same. */
+const GRANTED = '+keys +ft.dropindex +ft.drop +ft.tagvals'
 
 /** The other user has a key, an index, a dictionary and a channel of this name. */
 const FOREIGN = 'billing:x'
@@ -44,7 +47,7 @@ class Shared extends ServerRoom {
     super({ 'notify-keyspace-events': 'KEA' }, null)
     const field = isInUse ? 'SECRET TEXT b TAG' : 'other TAG'
     const lines = [
-      `ACL SETUSER shop on >secret ${RULES}`,
+      `ACL SETUSER shop on >secret ${RULES} ${GRANTED}`,
       `FT.CREATE ${FOREIGN} PREFIX 1 billing: SCHEMA ${field}`,
       `FT.ALIASADD billing:alias ${FOREIGN}`,
       'FT.CREATE all SCHEMA a TEXT b TAG',
@@ -52,6 +55,7 @@ class Shared extends ServerRoom {
         ? [
             `HSET ${FOREIGN} SECRET SECRET a SECRET b SECRET`,
             'SET billing:SECRET SECRET',
+            'FT.CREATE billing:SECRET PREFIX 1 billing:none SCHEMA a TAG',
             'TS.CREATE billing:SECRET-series LABELS a SECRET',
             `FT.SYNUPDATE ${FOREIGN} SECRET SECRET secrets`,
             `FT.DICTADD ${FOREIGN} SECRET aa`,
@@ -129,6 +133,8 @@ const VALID = [
   'CLIENT TRACKING ON BCAST',
   'SCAN 0 COUNT 1000',
   'PSUBSCRIBE *',
+  'KEYS *',
+  'INFO everything',
 ].map(line => line.split(' '))
 
 function faultsOf(form: Form, inScript: boolean, rooms: Shared[], random: Random): string[] {
