@@ -64,6 +64,10 @@ export interface LazyCode {
     assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void
   }
   debug(): { runDebug: Run }
+  functions(): Record<
+    'deleteLibrary' | 'flushLibraries' | 'listLibraries' | 'loadLibrary' | 'replyStats' | 'restoreLibraries',
+    Run
+  >
   geo(): { runSearch(ctx: NodeContext, args: Args, kind: SearchKind): void }
   json(): { readonly parsePath: typeof parsePath }
   lcs(): { replyCommon: Run }

@@ -7,6 +7,7 @@ import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Geo from '../commands/geo/search.ts'
 import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
+import type * as Functions from '../commands/scripting/function-code.ts'
 
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
@@ -27,6 +28,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
+  ),
+  functions: lazyModule<typeof Functions>(() =>
+    createRequire(import.meta.url)('../commands/scripting/function-code.ts'),
   ),
   geo: lazyModule<typeof Geo>(() => createRequire(import.meta.url)('../commands/geo/search.ts')),
   json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),

@@ -1,19 +1,8 @@
 /** FUNCTION: manages libraries of functions. */
 
-import { visibleKeys } from '../../../shared/acl/reach.ts'
-import { matchGlob } from '../../../shared/bytes/glob.ts'
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Command, command } from '../../../shared/command/command.ts'
-import { helpCommand, subcommandSyntax } from '../../../shared/command/help.ts'
-import { Args } from '../../../shared/resp/args.ts'
-import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
-import { triesLaterVersions } from '../../persistence/file-dialect.ts'
-import { portableLibraries, readLibraries } from '../../rdb/function-payload.ts'
-import { flagNames } from '../../scripting/flags.ts'
-import type { Policy } from '../../scripting/functions/functions.ts'
-import { type Library, readMetadata } from '../../scripting/functions/library.ts'
+import { helpCommand } from '../../../shared/command/help.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { changeLibraries } from './change-libraries.ts'
 
 const ALL_SHARDS = ['request_policy:all_shards', 'response_policy:all_succeeded']
 
@@ -29,19 +18,7 @@ const load = command<NodeContext>({
   route: 'shards:same',
   usesHeap: true,
   tips: ALL_SHARDS,
-  run(ctx, args) {
-    const { reply, node } = ctx
-    let replace = false
-    for (let i = 2; i < args.argc - 1; i++) {
-      if (!args.is(i, 'REPLACE')) return reply.error(`ERR Unknown option given: ${args.text(i)}`)
-      replace = true
-    }
-    const code = args.bytes(args.argc - 1)
-    const head = readMetadata(code)
-    if ('error' in head) return reply.error(`ERR ${head.error}`)
-    const make = (): string | null => node.scripting.functions.load(code, replace)
-    changeLibraries(ctx, args, { codes: [code], make, result: () => head.name })
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().loadLibrary(ctx, args),
 })
 
 const remove = command<NodeContext>({
@@ -55,11 +32,7 @@ const remove = command<NodeContext>({
   flags: ['write', 'noscript'],
   route: 'shards:same',
   tips: ALL_SHARDS,
-  run(ctx, args) {
-    const name = args.text(2)
-    const make = (): string | null => (ctx.node.scripting.functions.delete(name) ? null : 'Library not found')
-    changeLibraries(ctx, args, { deleted: [name], make })
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().deleteLibrary(ctx, args),
 })
 
 const flush = command<NodeContext>({
@@ -73,18 +46,7 @@ const flush = command<NodeContext>({
   flags: ['write', 'noscript'],
   route: 'shards:same',
   tips: ALL_SHARDS,
-  run(ctx, args) {
-    const { reply } = ctx
-    if (args.argc > 3) return reply.error(subcommandSyntax(args, 'FUNCTION'))
-    if (args.argc === 3 && !args.is(2, 'SYNC') && !args.is(2, 'ASYNC')) {
-      return reply.error('ERR FUNCTION FLUSH only supports SYNC|ASYNC option')
-    }
-    const { functions } = ctx.node.scripting
-    changeLibraries(ctx, args, {
-      deleted: functions.libraries.keys(),
-      make: () => functions.take([], 'flush'),
-    })
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().flushLibraries(ctx, args),
 })
 
 const list = command<NodeContext>({
@@ -98,56 +60,8 @@ const list = command<NodeContext>({
   flags: ['noscript'],
   route: 'any',
   tips: ['nondeterministic_output_order'],
-  run({ reply, node }, args) {
-    const options = readListOptions(args)
-    if (typeof options === 'string') return reply.error(options)
-    const { pattern, withCode } = options
-    const shown = [...node.scripting.functions.libraries.values()].filter(
-      ({ name }) =>
-        pattern === null || matchGlob(pattern, 0, pattern.length, latin1Bytes(name), 0, name.length, true),
-    )
-    reply.array(shown.length)
-    for (const library of shown) replyLibrary(reply, library, withCode)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().listLibraries(ctx, args),
 })
-
-function readListOptions(args: Args): { pattern: Uint8Array | null; withCode: boolean } | string {
-  let pattern: Uint8Array | null = null
-  let withCode = false
-  for (let i = 2; i < args.argc; i++) {
-    if (!withCode && args.is(i, 'WITHCODE')) withCode = true
-    else if (pattern === null && args.is(i, 'LIBRARYNAME')) {
-      if (i + 1 === args.argc) return 'ERR library name argument was not given'
-      pattern = args.bytes(++i)
-    } else return `ERR Unknown argument ${args.text(i)}`
-  }
-  return { pattern, withCode }
-}
-
-function replyLibrary(reply: ReplyWriter, { name, functions, code }: Library, withCode: boolean): void {
-  reply.map(withCode ? 4 : 3)
-  reply.bulkText('library_name')
-  reply.bulkText(name)
-  reply.bulkText('engine')
-  reply.bulkText('LUA')
-  reply.bulkText('functions')
-  reply.array(functions.size)
-  for (const each of functions.values()) {
-    reply.map(3)
-    reply.bulkText('name')
-    reply.bulkText(each.name)
-    reply.bulkText('description')
-    if (each.description === null) reply.null()
-    else reply.bulkText(each.description)
-    reply.bulkText('flags')
-    const names = flagNames(each.flags)
-    reply.set(names.length)
-    for (const flag of names) reply.status(flag)
-  }
-  if (!withCode) return
-  reply.bulkText('library_code')
-  reply.bulkBytes(code)
-}
 
 const stats = command<NodeContext>({
   name: 'STATS',
@@ -159,36 +73,7 @@ const stats = command<NodeContext>({
   flags: ['noscript', 'allow_busy'],
   route: 'node',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run(ctx) {
-    const { reply, server, node } = ctx
-    const { functions, runner } = node.scripting
-    const { slow } = runner
-    const { running } = slow
-    if (running !== null && !running.job.isFunction) return reply.error(server.busy!)
-    reply.map(2)
-    reply.bulkText('running_script')
-    if (running === null) reply.null()
-    else {
-      reply.map(3)
-      reply.bulkText('name')
-      reply.bulkText(running.job.what.name)
-      reply.bulkText('command')
-      // The keys and arguments may be those of another user.
-      const shown = visibleKeys(ctx) === null ? running.request.argc : 2
-      reply.array(shown)
-      for (let i = 0; i < shown; i++) reply.bulkBytes(running.request.bytes(i))
-      reply.bulkText('duration_ms')
-      reply.integer(Math.floor(slow.elapsed() / 1000))
-    }
-    reply.bulkText('engines')
-    reply.map(1)
-    reply.bulkText('LUA')
-    reply.map(2)
-    reply.bulkText('libraries_count')
-    reply.integer(functions.libraries.size)
-    reply.bulkText('functions_count')
-    reply.integer(functions.count)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().replyStats(ctx, args),
 })
 
 const dump = command<NodeContext>({
@@ -204,8 +89,6 @@ const dump = command<NodeContext>({
     reply.bulkBytes(node.scripting.functions.dump())
   },
 })
-
-const POLICIES: Record<string, Policy> = { FLUSH: 'flush', APPEND: 'append', REPLACE: 'replace' }
 
 const restore = command<NodeContext>({
   name: 'RESTORE',
@@ -223,26 +106,7 @@ const restore = command<NodeContext>({
   route: 'shards:same',
   usesHeap: true,
   tips: ALL_SHARDS,
-  run(ctx, args) {
-    const { reply } = ctx
-    if (args.argc > 4) return reply.error(subcommandSyntax(args, 'FUNCTION'))
-    const policy = args.argc === 4 ? POLICIES[args.keyword(3)] : 'append'
-    if (policy === undefined) {
-      const known = 'FLUSH, APPEND or REPLACE'
-      return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)
-    }
-    const { functions } = ctx.node.scripting
-    const codes = readLibraries(args.buf, args.off[2]!, args.len[2]!, triesLaterVersions(ctx.server))
-    if (typeof codes === 'string') return reply.error(`ERR ${codes}`)
-    const words = Array.from({ length: args.argc }, (_, at) => args.text(at))
-    changeLibraries(ctx, args, {
-      codes,
-      keepsOwners: true,
-      deleted: policy === 'flush' ? functions.libraries.keys() : [],
-      make: () => functions.take(codes, policy),
-      logged: () => Args.ofList(words.with(2, latin1(portableLibraries(args.view(2))))),
-    })
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().restoreLibraries(ctx, args),
 })
 
 const kill = command<NodeContext>({
