@@ -10,9 +10,11 @@ import { pass } from './simulated/pass.ts'
 
 test('a seed repeats exactly, with its files and secrets', async () => {
   const words = 'names rotate+restore-file:interrupted'
-  // These have a hash of the temporary directory.
+  // These have a hash of the temporary directory. It is in the log, so the checksum of a torn end has it too.
   const run = async (): Promise<string[]> =>
-    (await pass(words)).trace.filter(line => !/RESTORE-(BEGIN|PENDING)/.test(line))
+    (await pass(words)).trace
+      .filter(line => !/RESTORE-(BEGIN|PENDING)/.test(line))
+      .map(line => line.replace(/(\.cut-\d+)-\w+/, '$1'))
   expect(await run()).toEqual(await run())
 })
 
