@@ -4,8 +4,7 @@ import type { Server } from '../server.ts'
 /**
  * - `change`: of data or metadata. It waits for every pause, like a client's write.
  * - `setting`: of a user, a directive or a script. It waits for every pause but an operator's CLIENT PAUSE.
- * - `mark`: a moment for backups. It waits only for pauses in which others
- * compare offsets.
+ * - `mark`: a moment for backups. It waits only for pauses in which others compare offsets.
  * - `admitted`: a keepalive, or part of a request that is running. It waits for no pause.
  */
 type Addition = 'change' | 'setting' | 'mark' | 'admitted'
