@@ -2,6 +2,7 @@
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Backend, Host } from './backend.ts'
+import { FirstLogin } from './first-login.ts'
 import type { Identity } from './hub.ts'
 import type { Sentinels } from './sentinels.ts'
 import { Session } from './session.ts'
@@ -16,6 +17,7 @@ export class SingleShard implements Backend {
   isCutOff = false
   private readonly host: Host
   private readonly sites: Sites
+  private readonly firstLogin: FirstLogin
   /** Those of its own site. */
   private readonly sentinels: Sentinels
 
@@ -25,10 +27,14 @@ export class SingleShard implements Backend {
     this.shard = shard
     this.sessions = shard.sessions
     this.waiting = shard.waiting
+    this.firstLogin = new FirstLogin(host.ports, () => this.reportChange())
     this.sites = new Sites(store, host.ports, {
       details: () => host.details(),
       report: () => host.report(),
-      moved: () => shard.moveTo(this.sites.primary!),
+      moved: () => {
+        shard.moveTo(this.sites.primary!)
+        this.firstLogin.tick(shard.primary, host.now())
+      },
       stuck: (tag, number) => {
         for (const { suspects } of shard.sessions) if (suspects.tag === tag) suspects.name(number)
       },
@@ -43,7 +49,7 @@ export class SingleShard implements Backend {
     if (halt !== null) return halt
     if (this.sentinels.refuseLogin) return 'the sentinels refuse its login; restart it with their password'
     if (this.isCutOff) return 'the primary is out of reach'
-    return this.isKnown ? null : 'no sentinel has named a primary'
+    return this.isKnown ? this.firstLogin.obstacle : 'no sentinel has named a primary'
   }
 
   get deploymentId(): string {
@@ -77,6 +83,7 @@ export class SingleShard implements Backend {
   tick(now: number, holdMs: number, isReview: boolean): void {
     const { shard } = this
     this.sites.tick(shard.parked.size > 0)
+    this.firstLogin.tick(shard.primary, now)
     if (!this.sites.isDown) shard.upAt = now
     if (shard.waiting.size > 0 && this.sites.halt === DETACHED)
       for (const session of shard.waiting)

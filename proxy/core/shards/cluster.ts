@@ -39,6 +39,8 @@ export class Cluster implements Backend, Shards {
   private isUpdateDue = false
   /** All nodes of its host are, by their last word. */
   private isDrained = false
+  /** It has once been logged in to the primaries of all shards that were up. */
+  private hasReached = false
 
   constructor(store: ConfigStore, host: Host) {
     const membership = new Membership(store, store.text('deployment-id'))
@@ -88,6 +90,7 @@ export class Cluster implements Backend, Shards {
     if (this.isDrained) return 'drained'
     if (this.view === null && this.watches.sightings().length > 0) return NOT_FORMED
     if (!this.isKnown) return problem || 'no node has named the shards'
+    if (!this.hasReached) return 'it has not logged in to the primaries of the shards yet; see its log'
     return this.map.owners.every(({ isLost }) => isLost) ? 'the shards are out of reach' : null
   }
 
@@ -149,6 +152,8 @@ export class Cluster implements Backend, Shards {
     if (sightings[0]!.view.requiresFullCoverage && !this.view?.requiresFullCoverage)
       this.host.warn(FULL_COVERAGE)
     this.view = sightings[0]!.view
+    const up = map.owners.filter(({ isConfirmed, isDown }) => isConfirmed || !isDown)
+    this.hasReached ||= up.length > 0 && up.every(({ isConfirmed }) => isConfirmed)
     this.watches.follow([...this.seeds, ...map.addresses])
     for (const dispatcher of this.sessions) dispatcher.remap(map.version !== version)
     for (const { trunks } of gone) trunks.close()

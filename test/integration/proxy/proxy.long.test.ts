@@ -129,6 +129,32 @@ describe('before one server', () => {
   })
 })
 
+test('it is ready only when it has logged in to the primary, and stays so without one', async () => {
+  const server = await startHoldfast({ args: ['--requirepass', 'old'] })
+  const watched = async (primaryPort: number, password: string) => {
+    const port = await freePort()
+    const args = ['--control-port', `${port}`, '--masterauth', password, '--sentinel-pass', '']
+    const proxy = await startProxy([await fixedSentinel(primaryPort)], { args })
+    onTestFinished(() => proxy.kill9())
+    return async () => (await fetch(`http://${host}:${port}/readyz`)).text()
+  }
+  const [early, anonymous, astray] = await Promise.all([
+    watched(server.port, 'new'),
+    watched(server.port, ''),
+    watched(await freePort(), 'old'),
+  ])
+  await expect.poll(early).toMatch(/cannot log in to the primary .*WRONGPASS/)
+  await expect.poll(astray).toMatch(/cannot log in to the primary .*refused/)
+  await expect.poll(anonymous).toBe('ready\n')
+  await (await server.connect()).pipeline([
+    ['AUTH', 'old'],
+    ['CONFIG', 'SET', 'requirepass', 'new'],
+  ])
+  await expect.poll(early).toBe('ready\n')
+  await server.kill9()
+  expect(await early()).toBe('ready\n')
+})
+
 test('before Redis it sets idle connections up again, and closes those in doubt', async () => {
   const redis = await startRedis({ args: ['--requirepass', 'secret'] })
   const proxy = await startProxy([await fixedSentinel(redis.port)])

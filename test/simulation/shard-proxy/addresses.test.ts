@@ -1,7 +1,7 @@
 /* How the proxy finds the nodes of a cluster. */
 import { expect, test } from 'vitest'
 import { SlotMap } from '../../../proxy/core/shards/slot-map.ts'
-import { start } from './start.ts'
+import { C, start } from './start.ts'
 
 const it = start()
 
@@ -48,4 +48,20 @@ test('a proxy whose first nodes are gone finds the cluster through the file of a
   world.run(500)
   expect(proxy.node.backend.isKnown).toBe(true)
   expect(connect().ask('DBSIZE')).toBe(':0')
+})
+
+test('a new proxy is not ready before it has reached all shards that are up', () => {
+  const { proxy, scene, world } = it
+  const far = scene.owner(C)!
+  proxy.kill()
+  proxy.config = `shards ${scene.servers[0].host}`
+  world.network.cut(proxy.host, far.host)
+  proxy.boot()
+  world.runUntil(() => proxy.node.backend.isKnown)
+  expect(`${proxy.node.unreadiness}`).toContain('has not logged in')
+  world.network.heal()
+  world.runUntil(() => proxy.node.unreadiness === null)
+  far.kill()
+  world.run(1500)
+  expect(proxy.node.unreadiness).toBeNull()
 })
