@@ -1,6 +1,6 @@
 /**
- * `helm test`: does what an application does, from a separate pod. Writes through the Services of the primary
- * and the proxies, reads through the replicas', queries the sentinels, and reads metrics like Prometheus.
+ * `helm test`: does what an application does, from a separate pod. It writes as `holdfast drill` does without
+ * a handover, asks a replica and the sentinels, and reads metrics like Prometheus.
  * A cluster has other steps (cluster/check-steps.ts). Prints one line per step; exit code 1 if one fails.
  */
 
@@ -9,8 +9,15 @@ import type { IncomingMessage } from 'node:http'
 import type { ConnectionOptions } from 'node:tls'
 import type { Answer, Peer } from '../../shared/io/net/conversation.ts'
 import { lookUp } from '../../shared/io/net/look-up.ts'
+import type { Site } from '../deployment/model.ts'
+import { checkWrites, Harm } from '../drill/exercise.ts'
+import { directWay, type Way, wayAtUrl } from '../drill/ways.ts'
+import { operate } from '../operation/operation.ts'
 import { until } from '../operation/patience.ts'
+import { Fatal } from '../operation/refusal.ts'
+import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
+import { targetOf } from './access.ts'
 import { type Contact, contact } from './contact.ts'
 import { primaryAbroad } from './find-primary.ts'
 import { peerOf, readSecret, readSecure, readSentinels, required } from './pod.ts'
@@ -55,13 +62,22 @@ function sentinelSteps(env: NodeJS.ProcessEnv, log: (text: string) => void): Ste
     isTold = abroad !== null
     return asking(abroad ?? peer('HOLDFAST_PRIMARY_SERVICE'), work)()
   }
-  const value = `${Date.now()}-${process.pid}`
-  const key = 'holdfast:helm-test'
-  const write = async (c: Contact) =>
-    expected(await c.ask('SET', key, value, 'EX', '60'), 'OK') ?? expected(await c.ask('GET', key), value)
-  const steps: Step[] = [
-    ['the primary Service leads to the primary, and it takes writes', askingPrimary(write)],
-  ]
+  const drill = (waysTo: (site: Site, target: Target) => Promise<Way[]>): Promise<string | null> =>
+    operate({ ...targetOf(env, set.sentinels), sentinels: true, name: set.primaryName }, {}, async op => {
+      const site = await op.site()
+      return checkWrites(op, site, await waysTo(site, op.target))
+    })
+  let writtenOffset = 0
+  const write = askingPrimary(async c => {
+    const service = isTold ? [] : [required(env, 'HOLDFAST_PRIMARY_SERVICE')]
+    const why = await drill(async (site, target) => [
+      ...service.map(url => wayAtUrl(url, site, target)),
+      (await directWay(site, target))!,
+    ])
+    if (why === null) writtenOffset = Number((await c.info('replication')).master_repl_offset)
+    return why
+  })
+  const steps: Step[] = [['the primary takes writes at its Service, and through the sentinels', write]]
   const mode = env.HOLDFAST_QUORUM_WRITES
   if (mode) {
     const work = askingPrimary(async c => {
@@ -70,14 +86,15 @@ function sentinelSteps(env: NodeJS.ProcessEnv, log: (text: string) => void): Ste
     })
     steps.push([`the primary leads a sync set in the mode ${mode}`, work])
   }
-  if (env.HOLDFAST_PROXY_SERVICE)
-    steps.push(['the proxy Service takes writes', asking(peer('HOLDFAST_PROXY_SERVICE'), write)])
+  const url = env.HOLDFAST_PROXY_SERVICE
+  if (url)
+    steps.push(['the proxy Service takes writes', () => drill(async (...given) => [wayAtUrl(url, ...given)])])
   if (env.HOLDFAST_REPLICA_SERVICE) {
     const work = asking(peer('HOLDFAST_REPLICA_SERVICE'), async c => {
-      const [role] = (await c.ask('ROLE')) as Answer[]
-      return expected(role ?? null, 'slave') ?? expected(await c.ask('GET', key), value)
+      const [role, , , , offset] = (await c.ask('ROLE')) as Answer[]
+      return expected(role ?? null, 'slave') ?? (Number(offset) >= writtenOffset ? null : 'it is behind')
     })
-    steps.push(['the replica Service leads to a replica, and it has the write', work])
+    steps.push(['the replica Service leads to a replica, and it has the writes', work])
   }
   for (const sentinel of set.sentinels) {
     const work = asking(sentinel, c => c.ask('SENTINEL', 'CKQUORUM', set.primaryName).then(() => null))
@@ -111,7 +128,10 @@ async function readMetrics(
 /** Repeats a step until the deadline, and tries it at least once. */
 async function run([what, work]: Step, deadline: number, log: (text: string) => void): Promise<boolean> {
   const look = async (): Promise<string | null> => {
-    const why = await work().catch((error: Error) => error.message)
+    const why = await work().catch((error: Error) => {
+      if (error instanceof Harm) throw new Fatal(`FAILED: ${what}: ${error.message}`)
+      return error.message
+    })
     return why === null ? null : `${what}: ${why}`
   }
   const waitMs = deadline - performance.now()

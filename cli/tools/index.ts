@@ -7,6 +7,7 @@ import { addMatchFlag, addMomentFlags } from '../backups/flags.ts'
 import { addBackups } from '../backups/index.ts'
 import { addImport } from '../import/index.ts'
 import { addJobFlags } from '../operation/flags.ts'
+import { WAIT_SECONDS } from '../operation/patience.ts'
 import { addTargetFlags, seconds, unixSeconds, wholeNumber } from './flags.ts'
 import { addSettings } from './settings/commands.ts'
 import { addStatusFlags, run, tool } from './subcommand.ts'
@@ -18,6 +19,7 @@ export function addTools(program: Command): void {
     addEvents,
     addVerify,
     addFailover,
+    addDrill,
     addRelocate,
     addSettings,
     addQuorumWrites,
@@ -96,6 +98,20 @@ function addFailover(program: Command): void {
     .option('--json', 'print the result as JSON')
     .action((target, flags) => run(async () => (await import('./failover.ts')).failover(target, flags)))
   addTargetFlags(addJobFlags(command))
+}
+
+function addDrill(program: Command): void {
+  const summary = 'write like an application through a handover, and report pauses and lost or doubled writes'
+  const codes = '0 no write was lost or doubled, 2 some were, 1 the drill was not completed'
+  const command = tool(program, 'drill', summary, codes)
+    .argument('[target]', 'the URL for applications, sentinels, or a node of a cluster')
+    .option('--no-handover', 'only write and read')
+    .option('--for <time>', 'write at least this long, as through a fault of your own', seconds)
+    .option('--prefix <text>', 'how the names of its keys begin (default: holdfast:drill:)')
+    .option('--wait <seconds>', 'how long to go on without progress', seconds, WAIT_SECONDS)
+    .option('--json', 'print JSON')
+    .action((target, flags) => run(async () => (await import('../drill/drill.ts')).drill(target, flags)))
+  addTargetFlags(command)
 }
 
 function addRelocate(program: Command): void {

@@ -15,24 +15,28 @@ export type Kind = 'server' | 'sentinel' | 'either'
 /** Thrown when the process needs a password and none was given. */
 export class NoPassword extends Refused {}
 
+/** The login that the process has taken; undefined if it needs none. */
+type Taken = Promise<Login | undefined>
+
 /** Also makes sure that a node of the target's appliance is that node. */
-export async function logIn(peer: Questioner, address: Address, kind: Kind, target: Target): Promise<void> {
-  await offerLogins(peer, address, kind, target)
-  if (target.appliance?.nodeAt(address) === undefined) return
-  target.appliance.expectNode(address, parseInfo(await peer.textOf('INFO', 'server')).process_id)
+export async function logIn(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
+  const taken = await offerLogins(peer, address, kind, target)
+  if (target.appliance?.nodeAt(address) !== undefined)
+    target.appliance.expectNode(address, parseInfo(await peer.textOf('INFO', 'server')).process_id)
+  return taken
 }
 
-async function offerLogins(peer: Questioner, address: Address, kind: Kind, target: Target): Promise<void> {
+async function offerLogins(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
   const { url, server, sentinel } = target.logins
   const given = (...logins: (Login | undefined)[]) => logins.filter(login => login !== undefined)
   const byKind = given(kind === 'sentinel' ? sentinel : server)
   const isNamed = url !== undefined && target.addresses.includes(address)
   const own = isNamed && !(kind === 'sentinel' && sentinel !== undefined) ? [url] : byKind
   const kept = own.length === 0 ? target.loginAt?.(address) : undefined
-  if (kept !== undefined && (await authenticate(peer, kept)) === null) return
+  if (kept !== undefined && (await authenticate(peer, kept)) === null) return kept
   let denied: string | null = null
   for (const login of own) denied = await authenticate(peer, login)
-  if (own.length > 0 && denied === null) return
+  if (own.length > 0 && denied === null) return own[0]
   const greeting = await greet(peer, 'PING')
   if (greeting === null || !greeting.startsWith('NOAUTH')) {
     if (denied === null) return
@@ -43,9 +47,9 @@ async function offerLogins(peer: Questioner, address: Address, kind: Kind, targe
     for (const login of kind === 'server' ? given(url) : given(sentinel, url, server)) {
       if (own.includes(login)) continue
       denied = await authenticate(peer, login)
-      if (denied === null) return
+      if (denied === null) return login
     }
-    for (const login of target.spareLogins ?? []) if ((await authenticate(peer, login)) === null) return
+    for (const login of target.spareLogins ?? []) if ((await authenticate(peer, login)) === null) return login
   }
   // What was expected to be a sentinel may be a server, and does not say so before the login.
   const how = `-a or HOLDFAST_PASSWORD${kind === 'sentinel' ? ', or for sentinels --sentinel-password' : ''}`

@@ -73,7 +73,7 @@ class Release {
     for (let round = 0; round < ROUNDS_MAX && manager.pending !== null; round++)
       await sleep(await manager.round())
     expect(manager.pending, log).toBeNull()
-    for (const [what, work] of clusterSteps(this.env)) expect(await work(), what).toBeNull()
+    for (const [what, work] of clusterSteps(this.env, false)) expect(await work(), what).toBeNull()
     return log
   }
 }
