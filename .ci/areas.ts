@@ -79,7 +79,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
     'differential/{command-table,conversations,push}',
   ],
   [
-    'cli/{*.ts,deployment,drill,init,io,operation,site,tools}',
+    'cli/{*.ts,deployment,drill,init,io,operation,pod,site,tools}',
     '*/cli/',
     'simulation/restore/',
     'jobs/',

@@ -1,11 +1,14 @@
 /*
  * Commands in messages. The source writes one as "holdfast status", in quotes. Where the message is printed,
  * `spelled` makes it a command that this user can paste: with the program as it is reached from their shell,
- * and with the target that they have named.
+ * and with the target that they have named. In a pod it is a command of kubectl or helm.
  */
 import { realpathSync } from 'node:fs'
 import { delimiter, dirname, extname, join } from 'node:path'
+import type { Problem } from '../shared/health/verdict.ts'
 import { shellWord } from '../shared/health/words.ts'
+import { chartWay, kubectl, moreMemory, namesStranger } from './pod/chart-ways.ts'
+import { ownRelease, type Release } from './pod/release.ts'
 
 /** How the user has named a target, as words of a command line. No password is among them. */
 interface Aim {
@@ -18,6 +21,8 @@ interface Aim {
   /** The other flags that every subcommand with a target takes. */
   readonly flags: readonly string[]
   readonly name?: string | undefined
+  /** In a pod: it is not the pod's release. */
+  readonly isOutside?: boolean
 }
 
 const HINT = /(?<=["`])holdfast ([a-z][^"`\n]*)(?=["`])/g
@@ -26,6 +31,7 @@ const WITH_TARGET = [
   'events',
   'verify',
   'failover',
+  'drill',
   'relocate',
   'rotate-password',
   'quorum-writes',
@@ -50,12 +56,39 @@ export { shellWord }
 
 /** `text` with its quoted commands as this user types them. */
 export function spelled(text: string): string {
-  return text.replace(HINT, (_, rest: string) => [programWords(), ...aimed(rest.split(' '))].join(' '))
+  return text.replace(HINT, (_, rest: string) => {
+    const words = rest.split(' ')
+    return byChart(words) ?? typed(words)
+  })
+}
+
+/** A problem with its remedy as this user can paste it. */
+export function spelledProblem(problem: Problem): Problem {
+  return { ...problem, message: spelled(problem.message), remedy: spelled(problem.remedy ?? '') }
+}
+
+/** The release of this pod, unless the user has named another target. */
+export function releaseInAim(): Release | null {
+  return aim.isOutside ? null : ownRelease()
+}
+
+function byChart(words: readonly string[]): string | undefined {
+  const release = releaseInAim()
+  if (release === null) return undefined
+  if (words.join(' ').endsWith('config set maxmemory <more>')) return moreMemory(release)
+  const isOfStranger = words[0] === 'members' && words[2] !== undefined && namesStranger(release, words[2])
+  return isOfStranger || words.includes('--help') ? undefined : chartWay(release, words)?.command
+}
+
+function typed(words: string[]): string {
+  const release = ownRelease()
+  const program = release === null ? programWords() : kubectl(release, `exec ${release.pod} -- holdfast`)
+  return [program, ...aimed(words)].join(' ')
 }
 
 /** The same for the words after `holdfast`, which may be any text. */
 export function commandLine(words: readonly string[]): string {
-  return [programWords(), ...aimed(words.map(shellWord))].join(' ')
+  return typed(words.map(shellWord))
 }
 
 export function revertNote(command: string): string {

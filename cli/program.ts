@@ -12,6 +12,7 @@ import { addInit } from './init/index.ts'
 import { ports, shell, type ToolPorts, withPorts } from './io/ports.ts'
 import { addMembers } from './members/index.ts'
 import { asMistake, type Mistake } from './mistake.ts'
+import { ownRelease } from './pod/release.ts'
 import { runNode } from './run-node.ts'
 import { addSite } from './site/index.ts'
 import { addTools } from './tools/index.ts'
@@ -25,6 +26,8 @@ async function parse(args: readonly string[]): Promise<void> {
   aimHintsAt({ flags: [] })
   try {
     const program = holdfast()
+    const release = ownRelease()
+    if (release !== null) (await import('./pod/commands.ts')).settleInPod(program, release, args)
     await program.parseAsync(settleHelpFlag(program, args), { from: 'user' })
   } catch (error) {
     const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)

@@ -83,8 +83,9 @@ export async function withSource<T>(
   const asked = flags.from ? null : target()
   const active = asked && (await askOrLook(asked))
   const told: Told = active ? inTerm(active, flags, recipient) : { location: flags.from!, lag: null }
+  const isOurs = asked?.appliance !== undefined || (asked?.inPod ?? 'outside') !== 'outside'
   const open = (location: string) =>
-    openForTool(storeOptions(flags, { ...told, location }, asked?.appliance !== undefined), flags.quiet)
+    openForTool(storeOptions(flags, { ...told, location }, isOurs), flags.quiet)
   const { location } = told
   if (!/^\w+:\//.test(location) && !existsSync(location))
     throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)

@@ -22,7 +22,7 @@ type Told = Partial<StoreOptions> & Pick<StoreOptions, 'location'>
 
 /**
  * The flags count before what the target has told.
- * @param isOurs the target is the operator's own appliance
+ * @param isOurs the target is the operator's own appliance, or the release of this pod
  * @throws Mistake, StoreError
  */
 export function storeOptions(flags: StoreFlags, told: Told, isOurs: boolean): StoreOptions {

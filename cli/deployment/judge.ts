@@ -15,6 +15,8 @@ import { backupProblems } from '../cluster/equipment.ts'
 import { libraryProblems } from '../cluster/libraries.ts'
 import { verdictOn } from '../cluster/problems.ts'
 import { shardRow } from '../cluster/report.ts'
+import { releaseInAim } from '../hints.ts'
+import { withPodRemedies } from '../pod/remedies.ts'
 import { driftProblems } from '../tools/settings/holdings.ts'
 import type { Connections } from './connections.ts'
 import { type Deployment, serversOf } from './model.ts'
@@ -24,6 +26,7 @@ import { proxiesAt } from './shard-proxies.ts'
 export type Judgement = Pick<Verdict, 'problems' | 'notes'> & Pick<Outlook, 'members' | 'resilience'>
 
 /**
+ * In a pod, the remedies are those of its release. `spelledProblem` makes their commands fit to be pasted.
  * @param deployment a cluster, or a site with sentinels
  * @param known the proxies of that cluster, if the caller has asked for them
  */
@@ -32,6 +35,21 @@ export async function judge(
   deployment: Deployment,
   limits: LagLimits = LAG_LIMITS,
   known?: readonly HeardProxy[],
+): Promise<Judgement> {
+  const found = await judgeAnywhere(connections, deployment, limits, known)
+  const release = releaseInAim()
+  if (release === null) return found
+  const nodes = deployment.isCluster ? deployment.nodes : []
+  const names = new Map(nodes.map(({ where, line }) => [where, line.hostname]))
+  const [problems, notes] = [found.problems, found.notes].map(each => withPodRemedies(release, each, names))
+  return { ...found, problems: problems!, notes: notes! }
+}
+
+async function judgeAnywhere(
+  connections: Connections,
+  deployment: Deployment,
+  limits: LagLimits,
+  known: readonly HeardProxy[] | undefined,
 ): Promise<Judgement> {
   if (deployment.isCluster) {
     const shards = deployment.shards.map(shard => ({ ...shard, ...shardRow(deployment, shard) }))

@@ -3,6 +3,7 @@
  * hands over, and reports what it has met. Its connections are ioredis's own, so no simulation runs it.
  */
 import { answers, type Deployment, serversOf } from '../deployment/model.ts'
+import { releaseInAim } from '../hints.ts'
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { JobFlags } from '../operation/flags.ts'
@@ -51,9 +52,8 @@ async function carryOut(op: Operation, flags: DrillFlags): Promise<Report> {
   const deployment = await surveyed(op, flags)
   const movesPrimary = flags.handover && hasHandover(deployment!)
   if (flags.handover && !movesPrimary) warn(STANDBY)
-  const ways = deployment
-    ? await waysTo(op, deployment, op.target.appliance?.proxy?.url)
-    : [namedWay(op.target)]
+  const url = op.target.appliance?.proxy?.url ?? releaseInAim()?.url
+  const ways = deployment ? await waysTo(op, deployment, url) : [namedWay(op.target)]
   const handovers: Handover[] = []
   const meanwhile = async ([writer]: readonly Writer[]): Promise<void> => {
     const endMs = nowMs() + seconds * 1000

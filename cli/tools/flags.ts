@@ -25,6 +25,20 @@ export interface TargetFlags {
   readonly insecure?: boolean
   /** Seconds. */
   readonly timeout?: number
+  /** Only in a pod of the chart. */
+  readonly loan?: Loan
+}
+
+/** What a pod lends to a tool (cli/pod/commands.ts). */
+export interface Loan {
+  /** The release as a target, with its logins and certificates. */
+  flags(): TargetFlags
+  /** Whether the host belongs to the release. */
+  covers(host: string): boolean
+  /** Whether it may get the logins: it belongs to the release, or only the release has named it. */
+  mayGoTo(host: string): boolean
+  /** @throws Mistake if the command is not to be aimed at the release */
+  check(): void
 }
 
 const MAX_SECONDS = 86_400

@@ -9,6 +9,8 @@ export interface Login {
   /** '' for the default user. */
   readonly user: string
   readonly password: string
+  /** Without this, it may be sent anywhere. */
+  readonly isFor?: (address: Address) => boolean
 }
 
 /** What a URL or a list of addresses says. */

@@ -28,7 +28,8 @@ export async function logIn(peer: Questioner, address: Address, kind: Kind, targ
 
 async function offerLogins(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
   const { url, server, sentinel } = target.logins
-  const given = (...logins: (Login | undefined)[]) => logins.filter(login => login !== undefined)
+  const given = (...logins: (Login | undefined)[]) =>
+    logins.filter(login => login !== undefined).filter(({ isFor }) => isFor?.(address) ?? true)
   const byKind = given(kind === 'sentinel' ? sentinel : server)
   const isNamed = url !== undefined && target.addresses.includes(address)
   const own = isNamed && !(kind === 'sentinel' && sentinel !== undefined) ? [url] : byKind

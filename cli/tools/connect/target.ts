@@ -10,7 +10,7 @@ import { aimHintsAt } from '../../hints.ts'
 import { shell } from '../../io/ports.ts'
 import { Mistake } from '../../mistake.ts'
 import { orCannot } from '../failure.ts'
-import type { TargetFlags } from '../flags.ts'
+import type { Loan, TargetFlags } from '../flags.ts'
 import {
   type Address,
   addressText,
@@ -27,6 +27,8 @@ export interface Target {
   readonly addresses: readonly Address[]
   /** The appliance that the user means: by `--data`, or by naming nothing in its parent directory. */
   readonly appliance?: LocalAppliance | undefined
+  /** In a pod: whether it is the pod's release, because the user has named that or nothing, or another. */
+  readonly inPod?: 'implied' | 'named' | 'outside' | undefined
   /** The user said that they are sentinels. */
   readonly sentinels: boolean
   /** The primary's name among the sentinels. */
@@ -88,6 +90,44 @@ export function readTarget(
   flags: TargetFlags,
   expects: 'server' | 'sentinel',
 ): Target {
+  const given = readGiven(argument, flags, expects)
+  const { loan } = flags
+  const isCovered = (address: Address): boolean => 'path' in address || loan!.covers(address.host)
+  const isOwn = given.appliance === undefined && loan !== undefined && given.addresses.every(isCovered)
+  const inPod = loan && (!isOwn ? 'outside' : given.addresses.length === 0 ? 'implied' : 'named')
+  aimHints({ ...given, inPod }, flags)
+  if (isOwn) return { ...withLoan(given, flags, loan), inPod }
+  const namesFiles = flags.cacert ?? flags.cert ?? flags.insecure
+  return { ...given, inPod, tls: (namesFiles ? null : given.appliance?.tls) ?? given.tls }
+}
+
+/** The pod's release fills in whatever the user has left out. */
+function withLoan(given: Target, flags: TargetFlags, loan: Loan): Target {
+  loan.check()
+  const lent = loan.flags()
+  const { addresses } = given.addresses.length > 0 ? given : readNamed(undefined, lent, SENTINEL_PORT)
+  const { url, server, sentinel } = given.logins
+  const isFor = (address: Address): boolean => 'path' in address || loan.mayGoTo(address.host)
+  const filled = (own: Login | undefined, user = '', password = ''): Login | undefined =>
+    own?.password || password === '' ? own : { user: own?.user || user, password, isFor }
+  // A named server that refuses the user's own login would be offered that of the sentinels.
+  const own = url ?? server
+  const mayStandIn = given.addresses.length > 0 && own && (own.password !== '' || own.user !== lent.user)
+  const { cacert = lent.cacert, cert = lent.cert, key = flags.cert ? undefined : lent.key } = flags
+  return {
+    ...given,
+    addresses,
+    sentinels: given.addresses.length > 0 ? given.sentinels : lent.sentinel !== undefined,
+    logins: {
+      url,
+      server: url?.password ? server : filled(server, lent.user, lent.password),
+      sentinel: mayStandIn ? sentinel : filled(sentinel, lent.sentinelUser, lent.sentinelPassword),
+    },
+    tls: readTls({ ...flags, cacert, cert, key } as TargetFlags, given.tls !== null),
+  }
+}
+
+function readGiven(argument: string | undefined, flags: TargetFlags, expects: 'server' | 'sentinel'): Target {
   const { env } = shell()
   const name = flags.name ?? (env.HOLDFAST_NAME || undefined)
   const wantsSentinels = expects === 'sentinel' || flags.sentinel !== undefined || flags.name !== undefined
@@ -98,7 +138,7 @@ export function readTarget(
   const user = flags.user ?? env.HOLDFAST_USER
   const inUrl = named.login
   const appliance = findAppliance(named, flags)
-  const target: Target = {
+  return {
     addresses: named.addresses,
     appliance,
     sentinels: wantsSentinels || named.sentinels === true,
@@ -117,9 +157,6 @@ export function readTarget(
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
   }
-  aimHints(target, flags)
-  const namesFiles = flags.cacert ?? flags.cert ?? flags.insecure
-  return { ...target, tls: (namesFiles ? null : appliance?.tls) ?? target.tls }
 }
 
 function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalAppliance | undefined {
@@ -131,7 +168,7 @@ function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalApplia
   throw new Mistake(`${where} is no node of the appliance in ${data}; leave out one of them.`)
 }
 
-function aimHints({ addresses, appliance, name, logins, tls }: Target, flags: TargetFlags): void {
+function aimHints({ addresses, appliance, name, logins, tls, inPod }: Target, flags: TargetFlags): void {
   const { cacert, cert, key, sni, sentinelUser, insecure } = flags
   const user = logins.url?.user || flags.user
   const valued = Object.entries({ user, 'sentinel-user': sentinelUser, cacert, cert, key, sni })
@@ -141,6 +178,7 @@ function aimHints({ addresses, appliance, name, logins, tls }: Target, flags: Ta
     node: list(addresses) ?? list(appliance?.isCluster ? appliance.running.slice(0, 1) : []),
     name,
     data: appliance?.data,
+    isOutside: inPod === 'outside',
     flags: [
       ...(tls === null ? [] : [insecure ? '--insecure' : '--tls']),
       ...valued.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),

@@ -46,7 +46,10 @@ export async function cli(given: string[], flags: CliFlags): Promise<number> {
   const named = readTarget(url, flags, 'server')
   // It shows what an application would see, so it does not log in as the nodes do.
   const target: Target = { ...named, loginAt: address => named.appliance?.loginAt(address) }
-  const isOfWholeCluster = target.addresses.length === 0 && target.appliance?.isCluster === true
+  const isOfWholeCluster =
+    target.inPod === 'implied'
+      ? !target.sentinels
+      : target.addresses.length === 0 && target.appliance?.isCluster === true
   const client = new Client(target, {
     format: flags.json ? json : flags.csv ? csv : isRaw ? raw : formatted,
     resp3: flags.resp3 ?? (flags.json === true && !flags.resp2),

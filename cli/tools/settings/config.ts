@@ -1,7 +1,7 @@
 /** `holdfast config`: lists and changes the directives of all servers. */
 import { directiveName, isShared, SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import type { Member } from '../../deployment/model.ts'
-import { spelled } from '../../hints.ts'
+import { releaseInAim, spelled } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import type { JobFlags } from '../../operation/flags.ts'
 import { readCertainTarget, readTarget } from '../connect/target.ts'
@@ -102,7 +102,8 @@ function whoKeeps(name: string, members: readonly Member[]): string[] {
       : kind === 'proxy' && isOfAll,
   )
   const list = others.map(({ kind, where }) => `${kind} ${where}`).join(', ')
-  const way = name === 'requirepass' ? 'run "holdfast rotate-password"' : 'edit their files and restart them'
+  const edit = releaseInAim() ? "change the chart's values" : 'edit their files and restart them'
+  const way = name === 'requirepass' ? 'run "holdfast rotate-password"' : edit
   const role = members[0]?.fields?.site_role
   const staysHere = role !== undefined && (role !== 'active' || OF_SITE.test(name))
   return [

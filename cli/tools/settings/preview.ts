@@ -4,8 +4,9 @@ import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { answers, type Deployment, serversOf } from '../../deployment/model.ts'
-import { commandLine, shellWord } from '../../hints.ts'
+import { commandLine, releaseInAim, shellWord } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
+import { helmSet } from '../../pod/chart-ways.ts'
 import { type Fields, isOurs, linesOf, listedReplicas } from '../connect/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { attempt } from '../failure.ts'
@@ -39,10 +40,14 @@ function situationOf(infos: readonly Fields[]): Situation {
 /** For directives that a running server does not take. */
 function restartAdvice(pairs: readonly string[][], hazards: readonly string[], isOfUp: boolean): string {
   const flags = pairs.flatMap(([name = '', value = '']) => setFlag(name, fromUtf8(value))).map(utf8)
+  const release = releaseInAim()
+  const values = pairs.map(([name]) => `server.config.${name}=<value>`).join(',')
   const way = isOfUp
     ? `Stop the appliance, and start it once with: ${commandLine(['up', ...flags])}`
-    : "Write it into the servers' files, the chart's values or a --set of holdfast up, and restart them. " +
-      `Or repeat your holdfast init with --force ${flags.map(shellWord).join(' ')}, and run update.sh.`
+    : release !== null
+      ? `Give it to the chart, which restarts the pods: ${helmSet(release, values)}`
+      : "Write it into the servers' files, the chart's values or a --set of holdfast up, and restart them. " +
+        `Or repeat your holdfast init with --force ${flags.map(shellWord).join(' ')}, and run update.sh.`
   if (hazards.length === 0) return way
   return `Mind that ${[...new Set(hazards)].join('; ')}${isOfUp ? ', so it also needs --force' : ''}. ${way}`
 }

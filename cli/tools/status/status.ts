@@ -15,7 +15,7 @@ import type { Cluster, Site } from '../../deployment/model.ts'
 import { NotASentinel } from '../../deployment/seeds.ts'
 import { proxiesAt } from '../../deployment/shard-proxies.ts'
 import { surveyCluster, surveySites } from '../../deployment/survey.ts'
-import { spelled } from '../../hints.ts'
+import { spelled, spelledProblem } from '../../hints.ts'
 import { shell, sleep, wallMs } from '../../io/ports.ts'
 import { Mistake } from '../../mistake.ts'
 import { readTarget, type Target } from '../connect/target.ts'
@@ -128,11 +128,7 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
 /** For JSON; the text gets its hints where it is printed. */
 function withHints(found: Status): Status {
   const spell = <T extends { readonly problems: readonly Problem[] }>(report: T): T => {
-    const problems = report.problems.map(problem => ({
-      ...problem,
-      message: spelled(problem.message),
-      remedy: spelled(problem.remedy ?? ''),
-    }))
+    const problems = report.problems.map(spelledProblem)
     return { ...report, problems, causes: causesOf(problems) }
   }
   const { error, deployments, cluster } = found

@@ -1,0 +1,72 @@
+/* Which names belong to a pod's release, and how its remedies are spelled. */
+import { expect, test } from 'vitest'
+import { aimHintsAt, spelled, spelledProblem } from '../../../cli/hints.ts'
+import { ports, withPorts } from '../../../cli/io/ports.ts'
+import { isInside, ownRelease } from '../../../cli/pod/release.ts'
+import { withPodRemedies } from '../../../cli/pod/remedies.ts'
+import { CONDITIONS, type Code } from '../../../shared/health/conditions.ts'
+import { type Problem, problem } from '../../../shared/health/verdict.ts'
+
+const DOMAIN = 'prod.svc.cluster.local'
+const env = {
+  HOLDFAST_FULLNAME: 'db',
+  HOLDFAST_RELEASE: 'shop',
+  POD_NAMESPACE: 'prod',
+  POD_NAME: 'db-0',
+  HOLDFAST_SENTINELS: `db-sentinel-0.db-sentinels.${DOMAIN}:26379`,
+}
+const SERVER = `db-1.db-data.${DOMAIN}:6379`
+
+function inPod<T>(work: () => T): T {
+  aimHintsAt({ flags: [] })
+  return withPorts({ ...ports(), shell: { ...ports().shell, env } }, work)
+}
+
+function remedies(...problems: Problem[]): string[] {
+  const names = new Map([['10.0.0.7:6379', `db-shard-1-2.db-data.${DOMAIN}`]])
+  return inPod(() =>
+    withPodRemedies(ownRelease()!, problems, names).map(each => spelledProblem(each).remedy!),
+  )
+}
+
+test("only loopback and the release's own names are inside", () => {
+  const inside = [
+    'localhost',
+    '127.0.0.2',
+    'db-primary',
+    'db-proxy.prod',
+    `db-replica.${DOMAIN}.`,
+    'db-2.db-data',
+  ]
+  const outside = [
+    ...['db-primary.test', 'db-primary.prod.svc.example.test', 'db-1.db-data.west.svc.cluster.local'],
+    ...['db-primary.prod.', 'db-2-primary', 'db-other', 'db-1', '127.0.0.1.example.test', '10.0.0.7'],
+  ]
+  expect(inPod(() => [...inside, ...outside].filter(host => isInside(ownRelease()!, host)))).toEqual(inside)
+})
+
+test('no remedy names a command that is refused in a pod, or a tool of hosts', () => {
+  for (const code of Object.keys(CONDITIONS) as Code[]) {
+    const [remedy] = remedies(problem(code, SERVER, 'Facts.'))
+    expect(remedy, code).not.toMatch(
+      /holdfast (up|init|members (add|re(move|place))|cluster add)|"holdfast|systemctl/,
+    )
+  }
+})
+
+test('a volume is given up only while nothing is critical, and only in the release', () => {
+  const down = (address: string) => problem('replica-down', address, 'Facts.')
+  expect(remedies(down(SERVER), down('10.0.0.7:6379'), down('elsewhere:6379'))).toEqual([
+    expect.stringContaining('delete pvc data-db-1 '),
+    expect.stringContaining('delete pvc data-db-shard-1-2 '),
+    CONDITIONS['replica-down'].remedy,
+  ])
+  expect(remedies(down(SERVER), problem('no-leader', null, 'Facts.')).join()).not.toContain('delete pvc')
+})
+
+test('a command runs through kubectl, and more memory comes from helm', () => {
+  expect(inPod(() => spelled('"holdfast verify" and "holdfast config set maxmemory <more>"'))).toBe(
+    '"kubectl -n prod exec db-0 -- holdfast verify" and "helm -n prod upgrade shop <chart> ' +
+      '--reset-then-reuse-values --set server.resources.limits.memory=<more>"',
+  )
+})
