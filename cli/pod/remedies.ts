@@ -54,7 +54,7 @@ const REMEDIES: Partial<Record<Code, Remedy>> = {
   'proxy-down': proxyDown,
   'no-proxy': proxyDown,
   'host-down': ({ release }) =>
-    `"${listPods(release)}" shows the node. ` + `If it is gone for good, run "kubectl delete node <node>".`,
+    `"${listPods(release)}" shows the node. If it is gone for good, run "kubectl delete node <node>".`,
   'proxy-password': ({ release }) =>
     `If that lasts, run "${kubectl(release, `rollout restart deployment/${release.fullname}-proxy`)}".`,
   'proxy-full': moreClients,

@@ -783,13 +783,13 @@ groups:
           description: "A failover, planned or not, took place within the last ten minutes."
           runbook_url: "docs/runbook.md#holdfastfailover"
       - alert: "HoldfastFailoversRepeated"
-        expr: "max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h])) > 2.5"
+        expr: "max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h])) - (sum by (namespace, job, master_name) (increase(holdfast_sentinel_handovers_total[1h])) or 0 * max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h]))) > 2.5"
         for: "0m"
         labels:
           severity: "warning"
           component: "sentinel"
         annotations:
-          summary: "{{ $labels.master_name }} changed its primary {{ $value | humanize }} times within an hour"
+          summary: "{{ $labels.master_name }} had {{ $value | humanize }} unplanned failovers within an hour"
           description: "Primaries are taken for down again and again; each change costs clients their connections."
           runbook_url: "docs/runbook.md#holdfastfailoversrepeated"
       - alert: "HoldfastFailoverFailed"

@@ -12,6 +12,7 @@ interface SentinelObserve {
   failoverEnded(masterName: string, outcome: (typeof OUTCOMES)[number]): void
   /** The master has another primary; the old one had not responded to PING for `silence` seconds. */
   switched(masterName: string, silence: number): void
+  handedOver(masterName: string): void
 }
 
 export interface SentinelMetrics {
@@ -44,10 +45,20 @@ export function createSentinelMetrics(masters: () => Iterable<string>): Sentinel
       }
     },
   })
+  const handovers = new Counter({
+    name: 'holdfast_sentinel_handovers_total',
+    help: 'Planned handovers this sentinel led: failovers that were asked for while the primary was up.',
+    labelNames: ['master_name'],
+    registers: [registry],
+    collect() {
+      for (const name of masters()) this.inc({ master_name: name }, 0)
+    },
+  })
   const observe: SentinelObserve = {
     failoverPhase: (phase, seconds) => phases.observe({ phase }, seconds),
     failoverEnded: (masterName, outcome) => failovers.inc({ master_name: masterName, outcome }),
     switched: observeSwitches(registry, masters),
+    handedOver: masterName => handovers.inc({ master_name: masterName }),
   }
   return { registry, observe, close: collectProcess(registry) }
 }

@@ -12,6 +12,8 @@ export interface FailoverObserver {
   failoverEnded(masterName: string, outcome: 'done' | 'aborted' | 'timeout'): void
   /** The master has another primary; the old one had not responded to PING for `silence` seconds. */
   switched(masterName: string, silence: number): void
+  /** That switch was a handover that this sentinel has led: it was asked for while the primary was up. */
+  handedOver(masterName: string): void
 }
 
 /** The observer without a control plane: does nothing. */
@@ -19,6 +21,7 @@ export const notObserved: FailoverObserver = {
   failoverPhase() {},
   failoverEnded() {},
   switched() {},
+  handedOver() {},
 }
 
 /** A master as the last step left it; times are the core's, in ms. */
@@ -29,6 +32,8 @@ interface Seen {
   host: string
   port: number
   availableAt: number
+  /** Whether our failover, if there is one, is a handover. */
+  isPlanned?: boolean
 }
 
 export class FailoverWatch {
@@ -60,12 +65,15 @@ export class FailoverWatch {
     }
     if (seen.host !== host || seen.port !== port) {
       if (!primary.isRemote) this.observer.switched(name, (now - seen.availableAt) / 1000)
+      if (seen.isPlanned) this.observer.handedOver(name)
       seen.host = host
       seen.port = port
     }
     seen.availableAt = lastAvailTime
     if (seen.state === failoverState) return
     if (seen.state !== 'none') this.observer.failoverPhase(seen.state, (now - seen.since) / 1000)
+    seen.isPlanned =
+      master.failoverForced && (seen.state === 'none' ? !primary.sdown : seen.isPlanned === true)
     seen.state = failoverState
     seen.since = now
   }

@@ -113,12 +113,17 @@ const sentinels = [
 const failovers = [
   series({
     title: 'Changes of primary',
-    description: 'How often sentinels saw the primary replaced within the range shown.',
+    description:
+      'How often sentinels saw the primary replaced within the range shown, and how often that was planned.',
     unit: 'short',
     queries: [
       [
         `max ${by('master_name')} (${inRange('holdfast_sentinel_switches_total')})`,
         '{{master_name}} replaced',
+      ],
+      [
+        `sum ${by('master_name')} (${inRange('holdfast_sentinel_handovers_total')})`,
+        '{{master_name}} planned',
       ],
     ],
   }),

@@ -1,6 +1,9 @@
 /* Alerts about replicas and about the state that the sentinels report. */
 import { type Alert, type Group, target } from './rule.ts'
 
+const SWITCHES = 'max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h]))'
+const HANDOVERS = 'sum by (namespace, job, master_name) (increase(holdfast_sentinel_handovers_total[1h]))'
+
 export const replication: Group<Alert> = {
   name: 'holdfast-replication',
   rules: [
@@ -182,12 +185,13 @@ export const sentinels: Group<Alert> = {
     },
     {
       name: 'HoldfastFailoversRepeated',
-      of: 'max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h]))',
+      // Each sentinel sees a switch, and one leads a handover. Earlier releases count no handovers.
+      of: `${SWITCHES} - (${HANDOVERS} or 0 * ${SWITCHES})`,
       when: '> 2.5',
       for: '0m',
       severity: 'warning',
       component: 'sentinel',
-      summary: '{{ $labels.master_name }} changed its primary {{ $value | humanize }} times within an hour',
+      summary: '{{ $labels.master_name }} had {{ $value | humanize }} unplanned failovers within an hour',
       description:
         'Primaries are taken for down again and again; each change costs clients their connections.',
     },

@@ -285,10 +285,10 @@ const sentinel: Record<string, AlertCase> = {
   },
   HoldfastFailoversRepeated: {
     series: { 'holdfast_sentinel_switches_total{@,master_name="m"}': stepping(100, 130, 160, 190) },
-    quiet: { 'holdfast_sentinel_switches_total{@,master_name="m"}': stepping(100, 130) },
+    quiet: { 'holdfast_sentinel_handovers_total{@,master_name="m"}': stepping(100, 130) },
     at: '59m',
     only: { ...group, master_name: 'm' },
-    summary: 'm changed its primary 4 times within an hour',
+    summary: 'm had 4 unplanned failovers within an hour',
   },
   HoldfastFailoverFailed: {
     series: { 'holdfast_failovers_total{@,master_name="m",outcome="timeout"}': stepping(20) },

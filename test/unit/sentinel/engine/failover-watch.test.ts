@@ -2,12 +2,13 @@
  * The durations and outcomes of failovers, as seen from outside the core.
  */
 import { expect, test } from 'vitest'
-import { FailoverWatch } from '../../../../sentinel/engine/failover-watch.ts'
+import { FailoverWatch, notObserved } from '../../../../sentinel/engine/failover-watch.ts'
 import { load } from '../core/harness.ts'
 
 test('phases are timed, ends are told by their events', () => {
   const told: string[] = []
   const watch = new FailoverWatch({
+    ...notObserved,
     failoverPhase: (phase, seconds) => told.push(`${phase} ${seconds}`),
     failoverEnded: (name, outcome) => told.push(`${name} ${outcome}`),
     switched: name => told.push(`${name} switched`),
@@ -41,8 +42,7 @@ test('phases are timed, ends are told by their events', () => {
 test('another primary is told with the silence of the old one, a master monitored anew is not', () => {
   const told: string[] = []
   const watch = new FailoverWatch({
-    failoverPhase: () => {},
-    failoverEnded: () => {},
+    ...notObserved,
     switched: (name, silence) => told.push(`${name} ${silence}`),
   })
   const [state] = load(['sentinel monitor m 10.0.0.1 6379 2'])
@@ -60,4 +60,27 @@ test('another primary is told with the silence of the old one, a master monitore
   state.masters.set('m', { ...state.masters.get('m')! })
   at(4000, 6381, 4000)
   expect(told).toHaveLength(2)
+})
+
+test.each([
+  ['asked for while the primary is up', true, false, 1],
+  ['asked for while it is down', true, true, 0],
+  ["of the sentinels' own", false, false, 0],
+])('only the first is a handover: a failover %s', (_, isForced, isDown, expected) => {
+  let handovers = 0
+  const watch = new FailoverWatch({ ...notObserved, handedOver: () => handovers++ })
+  const [state] = load(['sentinel monitor m 10.0.0.1 6379 2'])
+  const master = state.masters.get('m')!
+  const step = (failoverState: typeof master.failoverState, port: number, sdown: boolean) => {
+    Object.assign(master, { failoverState, failoverForced: isForced && failoverState !== 'none' })
+    master.primary = { ...master.primary, port, sdown }
+    watch.stepped(state, [], 0)
+  }
+  step('none', 6379, isDown)
+  step('wait_promotion', 6379, isDown)
+  // A primary that has handed over in its shutdown is gone before the end.
+  step('reconf_slaves', 6379, true)
+  step('none', 6380, false)
+  step('none', 6381, false)
+  expect(handovers).toBe(expected)
 })
