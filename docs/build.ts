@@ -117,18 +117,18 @@ ${directiveTable(sentinelDirectives.filter(({ ignored }) => ignored === null))}
 `
 }
 
-/** A sentinel's directive means what the server's of that name does. */
+/** Without a text of its own, a sentinel's directive means what the server's of that name does. */
 const described = (name: string) => directives.find(each => each.name === name)?.about ?? ''
 
 function directiveTable(members: readonly Directive[], shares = (_name: string) => false): string {
   const rows = members
     .filter(({ hidden }) => !hidden)
-    .map(({ name, aliases, kind, initial, immutable, ignored }) => [
+    .map(({ name, aliases, kind, initial, immutable, ignored, about }) => [
       [name, ...aliases].map(code).join(', '),
       code(initial.join(' ')),
       kind.word.replaceAll('-', ' '),
       [
-        described(name),
+        about ?? described(name),
         shares(name) ? 'shared' : '',
         immutable ? 'at start' : '',
         ignored === null ? '' : `no effect: ${ignored}`,

@@ -47,6 +47,12 @@ const own: readonly Directive[] = [
   directive({ name: 'client-query-buffer-limit', kind: memory(MIB), default: '1gb' }),
   directive({ name: 'proto-max-bulk-len', kind: memory(MIB), default: '512mb' }),
   directive({ name: 'requirepass', kind: text(), default: '', flags: ['sensitive'] }),
+  directive({
+    name: 'anonymous-discovery',
+    kind: bool(),
+    default: 'no',
+    about: 'clients without a login may [find the primary](security.md#finding-the-primary-without-a-login)',
+  }),
   directive({ name: 'aclfile', kind: text({ keepEmpty: true }), default: '' }),
   directive({ name: 'acllog-max-len', kind: integer(0, LONG_MAX), default: '128' }),
   directive({

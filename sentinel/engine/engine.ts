@@ -17,6 +17,7 @@ import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import type { Answer } from '../core/events.ts'
 import { replyAnswer } from './answer.ts'
 import { SentinelContext } from './context.ts'
+import { Discovery } from './discovery.ts'
 import { SentinelHost } from './host.ts'
 import type { Asked, Sentinel } from './sentinel.ts'
 
@@ -43,6 +44,7 @@ export class SentinelEngine {
   private late: { asked: Asked; answer: Answer }[]
   /** Clients that have closed their side while they waited for an answer. */
   private readonly leaving = new WeakSet<Client>()
+  private readonly discovery = new Discovery()
 
   constructor(sentinel: Sentinel, commands: CommandTable) {
     this.sentinel = sentinel
@@ -177,10 +179,13 @@ export class SentinelEngine {
     if (!arityFits || entry.run === null) return wrongArity(entry.name)
     const { host, now } = this.ctx
     const mayAsk = (entry.flags & flagBit.no_auth) !== 0 || !host.users.passwordNeeded
-    if (client.has(unauthenticated) && !mayAsk) return errors.noAuth
-    const denied = client.has(limited)
-      ? denial(host.users, { client, entry, args, context: 'toplevel', now })
-      : null
+    const isGuest =
+      client.has(unauthenticated) && host.takesGuests && this.discovery.admits(client, entry, args)
+    if (client.has(unauthenticated) && !mayAsk && !isGuest) return errors.noAuth
+    const denied =
+      client.has(limited) && !isGuest
+        ? denial(host.users, { client, entry, args, context: 'toplevel', now })
+        : null
     if (denied !== null) return `NOPERM ${denialText(denied, client.user, entry)}`
     if (client.has(subscribed) && !client.resp3 && !WHILE_SUBSCRIBED.has(entry.name)) {
       return whileSubscribed(entry.name)
@@ -210,7 +215,7 @@ export class SentinelEngine {
   /** Drops a client that does not read its replies. */
   private readonly checkOutput = (client: Client): void => {
     const pending = client.outputBytes()
-    const hard = pending >= OUTPUT_HARD_BYTES || client.overUnauthenticatedLimit()
+    const hard = pending >= OUTPUT_HARD_BYTES || this.discovery.isOverLimit(client)
     if (!hard && pending < OUTPUT_SOFT_BYTES) {
       client.softLimitSince = 0
       return

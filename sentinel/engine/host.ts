@@ -48,6 +48,10 @@ export class SentinelHost implements CommandHost {
       .map(user => user.line())
   }
 
+  get takesGuests(): boolean {
+    return this.sentinel.store.bool('anonymous-discovery')
+  }
+
   role(): string {
     return ''
   }

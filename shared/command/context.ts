@@ -48,6 +48,8 @@ export interface CommandHost {
   readonly mode: string
   /** For HELLO, if it can be configured. */
   readonly version?: string
+  /** Whether HELLO needs no login, as in a sentinel with `anonymous-discovery`. */
+  readonly takesGuests?: boolean
   /** Number of databases; their indexes begin with 0. */
   readonly databases: number
   /** `master` or `replica`, for HELLO; empty in a sentinel, whose HELLO has no role. */

@@ -42,7 +42,7 @@ export const hello = command<CommandContext>({
       reply.error(errors.wrongPass)
       return
     }
-    if (client.has(clientState.unauthenticated)) {
+    if (client.has(clientState.unauthenticated) && !ctx.host.takesGuests) {
       reply.error(
         'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH ' +
           '<user> <pass> option can be used to authenticate the client and select the RESP protocol ' +
