@@ -69,6 +69,7 @@ export interface LazyCode {
     Run
   >
   geo(): { runSearch(ctx: NodeContext, args: Args, kind: SearchKind): void }
+  increx(): { runIncrex: Run }
   json(): { readonly parsePath: typeof parsePath }
   lcs(): { replyCommon: Run }
   migrations(): { readonly Migrations: typeof Migrations }

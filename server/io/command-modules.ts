@@ -12,6 +12,7 @@ import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
+import type * as Increx from '../commands/string/increx-code.ts'
 import type * as Lcs from '../commands/string/reply-common.ts'
 import type * as Series from '../commands/time-series/queries.ts'
 import type * as Similar from '../commands/vector-set/reply-similar.ts'
@@ -33,6 +34,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
     createRequire(import.meta.url)('../commands/scripting/function-code.ts'),
   ),
   geo: lazyModule<typeof Geo>(() => createRequire(import.meta.url)('../commands/geo/search.ts')),
+  increx: lazyModule<typeof Increx>(() =>
+    createRequire(import.meta.url)('../commands/string/increx-code.ts'),
+  ),
   json: lazyModule<typeof Json>(() => createRequire(import.meta.url)('../values/json/code.ts')),
   lcs: lazyModule<typeof Lcs>(() => createRequire(import.meta.url)('../commands/string/reply-common.ts')),
   memoryStats: lazyModule<typeof MemoryStats>(() =>
