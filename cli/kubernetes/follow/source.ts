@@ -1,22 +1,29 @@
-/** The server outside the release that its pods follow until the takeover: the chart's values `follow`. */
+/** What a release follows until the takeover, a server or sentinels: the chart's values `follow`. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { type Credentials, peerOf, readSecret, required, TLS_FILES } from '../pod.ts'
 
-export type Source = Peer & Required<Credentials>
+export interface Source extends Peer, Required<Credentials> {
+  /** These two are '' unless they are given. */
+  readonly primaryName: string
+  readonly sentinelPassword: string
+}
 
 /** Its Secrets may be deleted after the takeover, so only a pod that follows calls this. */
 export function readSource(env: NodeJS.ProcessEnv): Source {
   const peer = peerOf(required(env, 'HOLDFAST_FOLLOW'), 'HOLDFAST_FOLLOW')
-  const passwordFile = env.HOLDFAST_FOLLOW_PASSWORD_FILE
-  if (passwordFile && !existsSync(passwordFile))
-    throw new Error('the Secret follow.existingSecret is missing, or lacks the key follow.secretKey')
+  const secret = (variable: string, key: string): string => {
+    if (!env[variable] || existsSync(env[variable])) return readSecret(env, variable)
+    throw new Error(`the Secret follow.existingSecret is missing, or lacks the key ${key}`)
+  }
   return {
     ...peer,
     serverUser: env.HOLDFAST_FOLLOW_USER ?? '',
-    password: readSecret(env, 'HOLDFAST_FOLLOW_PASSWORD_FILE'),
+    password: secret('HOLDFAST_FOLLOW_PASSWORD_FILE', 'follow.secretKey'),
+    primaryName: env.HOLDFAST_FOLLOW_PRIMARY_NAME ?? '',
+    sentinelPassword: secret('HOLDFAST_FOLLOW_SENTINEL_PASSWORD_FILE', 'follow.sentinelSecretKey'),
     secure: readSecure(env),
   }
 }

@@ -1,7 +1,8 @@
 /**
  * `main.ts take-over`, in the first server's pod: ends the following (following.ts) without losing a write.
  *
- * 1. The source takes no more writes, and all servers catch up. A failure up to here is undone.
+ * 1. The source takes no more writes, and all servers catch up. If it has sentinels, its replicas are paused
+ *    too, so that a failover there leaves no server that takes writes. A failure up to here is undone.
  * 2. The other servers turn to this one. That starts the sentinels, so from here on there is no way back.
  * 3. This pod notes itself as the primary, and only then becomes it.
  *
@@ -11,24 +12,27 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Fields } from '../../../shared/health/fields.ts'
+import { addressIn, type Fields, listedReplicas } from '../../../shared/health/fields.ts'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { ANSWER_MS, type Contact, contact } from '../contact.ts'
 import { findPrimary, samePeer } from '../find-primary.ts'
 import { askServer, isOutside, noteNow } from '../last-primary.ts'
 import { type Pod, readPod, readServers } from '../pod.ts'
 import { readSource, type Source } from './source.ts'
+import { SourcePrimary } from './source-primary.ts'
 import { endPause, pauseWrites, refuseWrites } from './source-writes.ts'
 
 type Log = (text: string) => void
 
 const CAUGHT_UP_WITHIN_MS = 5000
+const FOUND_WITHIN_MS = 10_000
 const LINKED_WITHIN_MS = 2000
 /** The pause of this server ends by itself, because a run may be killed. */
 const PROMOTED_WITHIN_MS = 10_000
 const POLL_MS = 5
 /** By then the relays have ended (server/io/net/relay.ts). */
 const RELAYS_END_MS = 2000
+const FAILING_OVER = 'the source is in a failover; run it again when that has ended'
 
 export async function takeOver(env: NodeJS.ProcessEnv, args: readonly string[], log: Log): Promise<void> {
   const unknown = args.find(arg => arg !== '--force')
@@ -71,27 +75,73 @@ async function perform(pod: Pod, peers: readonly Peer[], source: Source | null, 
     if (!isBegun) requireData(servers, infos)
     return await promote(pod, servers)
   }
-  using old = await contact(source, 'server', source, ANSWER_MS.patient)
+  using primary = new SourcePrimary(pod, source, log)
+  const peer = await primary.within(FOUND_WITHIN_MS)
+  if (peer === null) throw new Error(`${source.host}:${source.port} leads to no primary. ${primary.problem}`)
+  using old = await contact(source, 'server', peer, ANSWER_MS.patient)
+  const heirs: Contact[] = []
+  for (const heir of await heirsOf(old, primary)) {
+    await contact(source, 'server', heir).then(
+      reached => heirs.push(open.use(reached)),
+      (error: Error) => log(`If the sentinels promote this replica, it will take writes: ${error.message}`),
+    )
+  }
   try {
     await catchUp(old, servers)
     await pauseWrites(old)
+    await pauseHeirs(old, heirs)
     await catchUp(old, servers)
+    if (primary.present !== peer) throw new Error(FAILING_OVER)
   } catch (error) {
-    await undo(source, log)
+    await Promise.all([old, ...heirs].map(each => undo(source, each, log)))
     throw error
   }
   await promote(pod, servers)
   await sleep(RELAYS_END_MS)
-  await refuseWrites(old).then(
-    () => log(`${source.host}:${source.port} refuses writes until it restarts (min-replicas-to-write)`),
-    (error: Error) => log(`The writes of the source stay paused until it restarts: ${error.message}`),
+  for (const each of [old, ...heirs]) {
+    const name = `${each.host}:${each.port}`
+    try {
+      // A failover closes the connections of the servers that it changes.
+      await refuseWrites(open.use(await contact(source, 'server', each, ANSWER_MS.patient)))
+      log(`${name} refuses writes until it restarts (min-replicas-to-write)`)
+    } catch (error) {
+      log(`The writes of ${name} stay paused until it restarts: ${(error as Error).message}`)
+    }
+  }
+}
+
+/** The replicas that the source's sentinels could promote. Those of this release announce no port. */
+async function heirsOf(old: Contact, { sentinels }: SourcePrimary): Promise<Peer[]> {
+  if (sentinels.view === null) return []
+  const linked = listedReplicas(await old.info('replication')).map(addressIn)
+  return [...linked, ...sentinels.replicas].filter(
+    (peer, at, all) =>
+      peer.port > 0 &&
+      !samePeer(peer, sentinels.view!.primary) &&
+      all.findIndex(each => samePeer(each, peer)) === at,
   )
 }
 
+/**
+ * A paused replica applies nothing, so each must have all writes first: our servers would copy it if it were
+ * promoted. One that is still a replica once it is paused has taken no write of its own, and never will.
+ */
+async function pauseHeirs(old: Contact, heirs: readonly Contact[]): Promise<void> {
+  const end = Number((await old.info()).master_repl_offset)
+  // A run that was killed may have left them paused.
+  await Promise.all(heirs.map(endPause))
+  const obstacle = await obstacleAfter(CAUGHT_UP_WITHIN_MS, heirs, info =>
+    info.master_link_status === 'up' && Number(info.slave_repl_offset) < end ? 'is behind its primary' : null,
+  )
+  if (obstacle !== null) throw new Error(obstacle)
+  await Promise.all(heirs.map(heir => pauseWrites(heir)))
+  for (const heir of heirs) if ((await heir.info()).role === 'master') throw new Error(FAILING_OVER)
+}
+
 /** On a new connection, because the failure may have been that of the first. */
-async function undo(source: Source, log: Log): Promise<void> {
+async function undo(source: Source, peer: Peer, log: Log): Promise<void> {
   try {
-    using old = await contact(source, 'server', source, ANSWER_MS.patient)
+    using old = await contact(source, 'server', peer, ANSWER_MS.patient)
     await endPause(old)
   } catch (error) {
     log(`If the writes of the source are paused, send it CLIENT UNPAUSE: ${(error as Error).message}`)
