@@ -36,6 +36,7 @@ export const RUNNING = Number.MAX_SAFE_INTEGER
 /** Before the name of a primary outside the release (follow/). No tool can dial it with our password. */
 export const OUTSIDE = 'outside/'
 
+const NOTE_AGAIN_MS = 1000
 const FILE = 'last-primary'
 const WRONG_STAMP = 'crc32:0:00000000'
 const WAITING = 'WAITING for the sentinels; last primary:'
@@ -111,9 +112,15 @@ export function primaryNotes(pod: Pod, log: (text: string) => void): (primary: P
     last = primary
     serial = Math.max(Date.now(), serial + 1)
     const note = noteOf(primary, serial)
-    written = written
-      .then(() => replaceWithTwin(path, note, 0o644))
-      .catch((error: Error) => log(`The primary could not be noted: ${error.message}`))
+    const write = (isFirst: boolean): void => {
+      written = written
+        .then(() => (last === primary ? replaceWithTwin(path, note, 0o644) : undefined))
+        .catch((error: Error) => {
+          if (isFirst) log(`The primary could not be noted, which is tried again: ${error.message}`)
+          setTimeout(write, NOTE_AGAIN_MS, false).unref()
+        })
+    }
+    write(true)
   }
 }
 

@@ -35,3 +35,8 @@ export function directoryOf(path: string): string {
   const slash = path.lastIndexOf('/')
   return slash < 0 ? '.' : path.slice(0, Math.max(1, slash))
 }
+
+/** Whether the system's reason for a failure says that the disk, or a quota on it, is full. */
+export function isDiskFull(reason: string): boolean {
+  return /no space left on device|quota exceeded/i.test(reason)
+}

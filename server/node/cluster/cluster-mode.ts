@@ -1,7 +1,9 @@
 /** Cluster mode as a part of a node. */
 
+import { trim } from '../../../shared/bytes/ascii.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
+import { isDiskFull } from '../../../shared/disk/attempt.ts'
 import { BeyondRepair, HOW_TO_EDIT } from '../../../shared/disk/checked-text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
@@ -65,6 +67,8 @@ export class ClusterMode implements BusPort {
   private readonly file: ClusterConfigFile
   /** What the start has found in it. */
   private found: string | BeyondRepair = ''
+  /** The save at the start has failed. */
+  private isUnsaved = false
 
   constructor(
     parts: SlotMigrationParts & {
@@ -192,7 +196,10 @@ export class ClusterMode implements BusPort {
       return `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}`
     }
     const failure = file.saveNow(formatNodesFile(nodesFile(state), state.options.tls))
-    if (failure !== null) return `Cannot save the cluster config file ${file.path}: ${failure}`
+    // Its ID and votes are in the file that it has read, so it can go on as when a later save fails.
+    this.isUnsaved = failure !== null && isDiskFull(failure) && told === null && trim(String(found)) !== ''
+    if (failure !== null && !this.isUnsaved)
+      return `Cannot save the cluster config file ${file.path}: ${failure}`
     this.role.prepare()
     this.configure()
     store.onCommit(() => this.configure())
@@ -223,6 +230,7 @@ export class ClusterMode implements BusPort {
       this.cluster.request('accountForKeys', true)
     }
     this.role.start()
+    if (this.isUnsaved) this.cluster.request('save')
     this.cluster.handle({ kind: 'review' })
   }
 

@@ -23,6 +23,8 @@ import { Fatal, type LoadContext, secondsSince } from './load-context.ts'
 import { type Excess, PartsLoad } from './load-parts.ts'
 import { loadRdb } from './load-rdb.ts'
 
+const KEEP_AGAIN_MS = 2000
+
 export class AofLoad {
   private readonly context: LoadContext
   private readonly aof: Aof
@@ -171,7 +173,10 @@ export class AofLoad {
     if (why === 'open transaction')
       logger.warning(`Revert incomplete MULTI/EXEC transaction in AOF file ${name}`)
     if (why !== 'uncommitted') logger.warning(`!!! Warning: short read while loading the AOF file ${name}!!!`)
-    const kept = cutOff(this.context.files, this.finder.pathOf(part), valid)
+    const kept = cutOff(this.context.files, this.finder.pathOf(part), valid, keep => {
+      logger.warning(`The disk is full, so the end of ${name} is kept in memory until there is room.`)
+      const timer = this.context.turns.timers.every(KEEP_AGAIN_MS, () => keep() && timer.cancel())
+    })
     if (kept instanceof FileError) throw new Fatal(kept.message)
     if (why === 'uncommitted') {
       return logger.warning(

@@ -1,17 +1,26 @@
 /** Shortens a data file without losing anything: what is cut off is first kept in a file beside it. */
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
-import { AtomicFile } from '../../../shared/disk/atomic-file.ts'
-import { attempt, failureOf } from '../../../shared/disk/attempt.ts'
+import { AtomicFile, replaceFile } from '../../../shared/disk/atomic-file.ts'
+import { attempt, failureOf, isDiskFull } from '../../../shared/disk/attempt.ts'
 import { FileError, type Files } from '../../../shared/ports/files.ts'
 import { STEP } from './file-pieces.ts'
+
+/** Of a rest that waits in memory. */
+const HELD_MAX = 64 * 2 ** 20
 
 /**
  * Cuts a file to `length` bytes. Returns the path of the rest, `<path>.cut-<length>-<checksum>`: no other
  * rest is overwritten, and an attempt that is repeated adds no file. If the rest cannot be kept, the file
  * stays as it is, and the result is an error that says what to do.
+ * @param postpone with it, a full disk is no such error: the rest waits in memory, for `keep` to succeed
  * @throws FileError
  */
-export function cutOff(files: Files, path: string, length: number): string | FileError {
+export function cutOff(
+  files: Files,
+  path: string,
+  length: number,
+  postpone?: (keep: () => boolean) => void,
+): string | FileError {
   const crc = new Crc64()
   const size = readFrom(files, path, length, (bytes, n) => crc.update(bytes, 0, n))
   const kept = `${path}.cut-${length}-${crc.text()}`
@@ -19,7 +28,12 @@ export function cutOff(files: Files, path: string, length: number): string | Fil
   const unread = failureOf(() => readFrom(files, path, length, (bytes, n) => copy.write(bytes, n)))
   copy.error ??= unread
   copy.commit(() => {})
-  if (copy.error !== null) {
+  if (postpone && isDiskFull(copy.error ?? '') && size - length <= HELD_MAX) {
+    const pieces: Buffer[] = []
+    readFrom(files, path, length, (bytes, n) => pieces.push(Buffer.from(bytes.subarray(0, n))))
+    const [rest, name] = [Buffer.concat(pieces), files.resolve(kept)]
+    postpone(() => replaceFile(files, `${name}.tmp`, name, rest) === null)
+  } else if (copy.error !== null) {
     return new FileError(
       '',
       `Can't keep the last ${size - length} bytes of ${path} beside it: ${copy.error}. The file is ` +
