@@ -15,7 +15,7 @@ import { Descriptors, RING_DESCRIPTORS } from '../shared/io/net/descriptors.ts'
 import { ListeningSockets } from '../shared/io/net/listening-sockets.ts'
 import { IoUring } from '../shared/io/net/uring/io-uring.ts'
 import { Daemon } from '../shared/io/process/daemon.ts'
-import { announcedMachine } from '../shared/io/process/machine.ts'
+import { announcedPlace } from '../shared/io/process/machine.ts'
 import { trimPeriodically } from '../shared/io/process/periodic-trim.ts'
 import { writePidFile } from '../shared/io/process/process-marks.ts'
 import { Supervision } from '../shared/io/process/supervision.ts'
@@ -102,7 +102,7 @@ async function run({ store, log, logins }: Loaded): Promise<void> {
   if (!tls.renew()) fail(log, 'Failed to configure TLS. Check logs for more info.')
   const proxy = new ProxyNode(store, {
     version: readBuild().version,
-    machine: announcedMachine(),
+    ...announcedPlace(),
     certificates: () => tls.certificates,
     clock: systemClock,
     timers: new SystemTimers(),

@@ -15,6 +15,8 @@ export interface ProxyPorts {
   readonly version?: string
   /** The name that it announces for its host. */
   readonly machine?: string
+  /** The same for the zone of that host. */
+  readonly zone?: string
   /** Those in use, with TLS. */
   certificates?(): Certificates | null
   readonly clock: Clock

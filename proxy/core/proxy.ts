@@ -72,6 +72,7 @@ export class ProxyNode implements Host {
       capacity: this.room.capacity,
       version: this.ports.version,
       machine: this.ports.machine || undefined,
+      zone: this.ports.zone || undefined,
       certificate: finding && `${finding.code} ${finding.detail}`,
     }
   }

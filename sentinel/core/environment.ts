@@ -2,6 +2,8 @@
 export interface Environment {
   /** Its name, if this process announces one. */
   readonly machine?: string
+  /** The same for the zone of that host. */
+  readonly zone?: string
   /** Whether the file exists and is executable (notification-script, client-reconfig-script). */
   canExecute(path: string): boolean
   /** Whether the host is an IP address or, if resolve-hostnames is on, a name that resolves. */

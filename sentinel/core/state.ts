@@ -87,6 +87,7 @@ export function createInstance(
     host,
     port,
     machine: '',
+    zone: '',
     command: createLink(now),
     pubsub: createLink(now),
     localAddress: '',

@@ -113,6 +113,7 @@ export interface Instance {
   port: number
   /** The last that it has announced; '' for none. */
   machine: string
+  zone: string
   command: Link
   pubsub: Link
   /** Our own end of the command link. */

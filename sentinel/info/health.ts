@@ -58,7 +58,12 @@ export function observe(
   const rowOf = (instance: Instance): Fields => parsePairs(fieldsOf(state, master, instance, now))
   const replicas = [...master.replicas.values()]
   const newest: View = {
-    info: { ...info, sentinel_tilt: state.tilt ? '1' : '0', holdfast_machine: state.environment.machine },
+    info: {
+      ...info,
+      sentinel_tilt: state.tilt ? '1' : '0',
+      holdfast_machine: state.environment.machine,
+      holdfast_zone: state.environment.zone,
+    },
     primary: rowOf(master.primary),
     replicas: replicas.map(rowOf),
     sentinels: [...master.sentinels.values()].map(rowOf),

@@ -43,6 +43,7 @@ const SERVER: Fields = [
   field('multiplexing_api', () => 'libuv'),
   field('holdfast_version', s => s.process.version),
   field('holdfast_machine', s => s.sentinel.state.environment.machine || null),
+  field('holdfast_zone', s => s.sentinel.state.environment.zone || null),
   field('node_version', s => s.process.nodeVersion),
   field('process_id', s => s.process.pid, gauge('redis_process_id', 'Process ID.')),
   field('process_supervised', () => 'no'),

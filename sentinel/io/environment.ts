@@ -5,7 +5,7 @@
 import { accessSync, constants, statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { utf8 } from '../../shared/config/split-args.ts'
-import { announcedMachine } from '../../shared/io/process/machine.ts'
+import { announcedPlace } from '../../shared/io/process/machine.ts'
 import type { Environment } from '../core/environment.ts'
 import type { Names } from './names.ts'
 import { sign } from './signatures.ts'
@@ -17,7 +17,7 @@ import { sign } from './signatures.ts'
 export function systemEnvironment(names: Names): Environment & { started: boolean } {
   const environment = {
     started: false,
-    machine: announcedMachine(),
+    ...announcedPlace(),
     canExecute,
     sign,
     addressOf: (host: string) => names.known(host) ?? host,

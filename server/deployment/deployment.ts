@@ -46,6 +46,7 @@ export class Deployment implements Roster {
   readonly removal: Removal
   /** The one that this server announces; '' for none. */
   readonly machine: string
+  readonly zone: string
   id: string
   /** Whether this primary has learned that it was removed while it was away. */
   isRemoved = false
@@ -65,12 +66,13 @@ export class Deployment implements Roster {
   private readonly quorum: Quorum
   private readonly server: Server
 
-  constructor(quorum: Quorum, machine = '') {
+  constructor(quorum: Quorum, machine = '', zone = '') {
     const { replication, server } = quorum
     const { metadata, store } = server
     this.quorum = quorum
     this.server = server
     this.machine = machine
+    this.zone = zone
     this.id = store.text(DIRECTIVE)
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)

@@ -166,6 +166,8 @@ export const MEMORY: readonly InfoField<Subject>[] = [
   field('lazyfreed_objects', s => s.server.keyspace.lazyFreed),
   field('mem_runtime', s => s.memory.runtime),
   field('mem_capacity', () => capacity()),
+  field('mem_limit', s => s.process.memoryLimit?.bytes ?? 0),
+  field('mem_limit_given', s => Number(s.process.memoryLimit?.isGiven === true)),
   field(
     'node_heap_used',
     s => s.memory.heap,

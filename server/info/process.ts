@@ -61,6 +61,7 @@ export const SERVER: readonly InfoField<Subject>[] = [
   }),
   field('holdfast_version', s => s.process.version),
   field('holdfast_machine', s => s.context.node.deployment.machine || null),
+  field('holdfast_zone', s => s.context.node.deployment.zone || null),
   field('node_version', s => s.process.nodeVersion),
   metricOnly(
     s => s.server.startedAt / 1000,

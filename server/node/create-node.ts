@@ -169,7 +169,7 @@ export function createNode(
   })
   replication.wiring.consensus = quorum.stream
   watchDirectives(quorum)
-  const deployment = new Deployment(quorum, ports.process.machine)
+  const deployment = new Deployment(quorum, ports.process.machine, ports.process.zone)
   const pairing = new Pairing(quorum, deployment, ports.lazyCode.sites)
   engine.proxyLinks.reign = {
     hasOlderReplica: () => replication.primary.peers.values().some(peer => peer.knocks && !peer.knowsParts),

@@ -1,6 +1,7 @@
 /** What ACL and CONFIG SET ask for, in a form that a replica can pass to its primary. */
 import type { User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
+import { refuseMisfit } from '../config/memory-fit.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
 import type { Fact } from './entry.ts'
@@ -74,7 +75,10 @@ function setDirectives(server: Server, pairs: Pairs, local: boolean): Fact[] | s
     if (refusal !== null) return refusal
     facts.push({ kind: 'user', name: DEFAULT_USER, value: valueOfUser(user) })
   }
-  const error = store.set(pairs, { local, loading: server.loading })
+  // The replica that has passed the change on may have more memory.
+  const error =
+    refuseMisfit(store, pairs, server.parts.world.process().memoryLimit) ??
+    store.set(pairs, { local, loading: server.loading })
   if (error !== null) return error
   for (const name of new Set(pairs.map(([typed]) => directiveName(typed))))
     if (SHARED_DIRECTIVES.has(name)) facts.push({ kind: 'setting', name, value: store.text(name) })

@@ -31,16 +31,19 @@ export const WHOLE_VERDICT: object = shape(
           drained: flag,
           state: text,
         },
-        { version: text, url: text },
+        { zone: text, version: text, url: text },
       ),
     ),
     resilience: orNull(
-      shape({
-        tolerated: { ...integer, description: 'How many machines may fail together now.' },
-        planned: { ...integer, description: 'The same if every member worked.' },
-        lacks: list(text),
-        machines: list(shape({ name: text, lacks: list(text) })),
-      }),
+      shape(
+        {
+          tolerated: { ...integer, description: 'How many machines may fail together now.' },
+          planned: { ...integer, description: 'The same if every member worked.' },
+          lacks: list(text),
+          machines: list(shape({ name: text, lacks: list(text) })),
+        },
+        { zones: list(shape({ name: text, lacks: list(text) })) },
+      ),
     ),
   },
   {

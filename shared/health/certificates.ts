@@ -1,10 +1,12 @@
 /** When certificates become a condition. */
-import type { Certificates } from '../ports/process.ts'
+import type { Certificate } from '../ports/process.ts'
 import type { Finding } from './checkup.ts'
 import { count } from './words.ts'
 
 const DAY_MS = 86_400_000
 const WARNING_MS = 30 * DAY_MS
+/** Of its life. cert-manager and others renew a certificate when a third is left. */
+const WARNING_SHARE = 1 / 4
 
 /** In OpenSSL's reason for a failed handshake, on either side. */
 export const EXPIRED: RegExp = /certificate (has )?expired/
@@ -15,22 +17,23 @@ const NAMES = {
   issuer: 'the certificate of its CA',
 } as const
 
-type Expiries = {
-  readonly [Role in keyof typeof NAMES]?: Pick<NonNullable<Certificates[Role]>, 'expiresAt'> | null
-}
+type Expiries = { readonly [Role in keyof typeof NAMES]?: Omit<Certificate, 'serial'> | null }
 
-/** Of those that a handshake depends on, the first to expire; wall-clock ms. */
-export function firstExpiry(certificates: Expiries | null | undefined): { name: string; at: number } | null {
+/** Those that a handshake depends on, in the order in which they expire; wall-clock ms. */
+export function expiriesOf(
+  certificates: Expiries | null | undefined,
+): { name: string; at: number; warnsAt: number }[] {
   const all = (['server', 'client', 'issuer'] as const).flatMap(role => {
-    const at = certificates?.[role]?.expiresAt
-    return at === undefined ? [] : [{ name: NAMES[role], at }]
+    const { expiresAt: at, lifeMs = Number.POSITIVE_INFINITY } = certificates?.[role] ?? {}
+    if (at === undefined) return []
+    return [{ name: NAMES[role], at, warnsAt: at - Math.min(WARNING_MS, lifeMs * WARNING_SHARE) }]
   })
-  return all.sort((a, b) => a.at - b.at)[0] ?? null
+  return all.sort((a, b) => a.at - b.at)
 }
 
 export function certificateFindings(certificates: Expiries | null | undefined, wallMs: number): Finding[] {
-  const first = firstExpiry(certificates)
-  if (first === null || first.at - wallMs > WARNING_MS) return []
+  const first = expiriesOf(certificates).find(({ warnsAt }) => warnsAt <= wallMs)
+  if (first === undefined) return []
   const { name, at } = first
   const day = new Date(at).toISOString().slice(0, 10)
   if (at <= wallMs)

@@ -346,7 +346,7 @@ const OF_A_PROCESS = {
   },
   'certificate-expiring': {
     severity: 'warning',
-    cause: 'A certificate expires within 30 days',
+    cause: 'A certificate expires soon',
     remedy: RENEW,
     advisory: true,
     alert: 'HoldfastCertificateExpiring',

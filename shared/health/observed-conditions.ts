@@ -126,6 +126,14 @@ export const OF_A_DEPLOYMENT = {
     ),
     advisory: true,
   },
+  'single-zone': {
+    ...warning(
+      'The loss of one zone would stop the deployment',
+      'Spread the servers and the sentinels evenly over three zones, and the proxies over two or more.',
+      'HoldfastFragile',
+    ),
+    advisory: true,
+  },
   'proxy-outdated': {
     ...warning(
       'Proxies are too old to report',

@@ -1,6 +1,6 @@
 /**
  * What can fail now? A deployment has needs, such as a majority of its voters, and each is met by processes
- * on certain machines. This works out what the loss of each machine would leave unmet.
+ * on certain machines. This works out what the loss of each machine, or zone, would leave unmet.
  */
 import { count } from './words.ts'
 
@@ -37,6 +37,8 @@ export interface Resilience {
   readonly lacks: readonly Lack[]
   /** With what would be lacking after the loss of each. */
   readonly machines: readonly { readonly name: string; readonly lacks: readonly Lack[] }[]
+  /** The same for zones, if those of all working members are known. */
+  readonly zones?: Resilience['machines']
 }
 
 export function majorityOf(machines: readonly string[]): Supply {
@@ -101,7 +103,31 @@ export function lacksText(lacks: readonly Lack[]): string {
 interface Process {
   readonly kind: string
   readonly machine: string
+  readonly zone?: string
   readonly state: string
+}
+
+/**
+ * With zones in the place of machines; null if a machine that is needed now is in no known zone. One process
+ * tells the zone for all on its machine.
+ */
+export function byZones(needs: readonly Need[], members: readonly Process[]): Resilience | null {
+  const zones = new Map(members.flatMap(({ machine, zone }) => (zone ? [[machine, zone] as const] : [])))
+  if (zones.size === 0 || needs.some(({ now }) => now.machines.some(name => !zones.has(name)))) return null
+  const inZones = ({ of, now }: Need): Need => {
+    const supply = { ...now, machines: now.machines.map(name => zones.get(name)!) }
+    return { of, now: supply, planned: supply }
+  }
+  return resilienceOf(needs.map(inZones), [...zones.values()])
+}
+
+/** What the loss of a zone would do, in sentences; none if that is unknown, or a need is unmet already. */
+export function zoneLosses({ lacks, zones = [], ...rest }: Resilience): string[] {
+  if (lacks.length > 0 || zones.length === 0) return []
+  if (zones.length === 1) return [`Everything runs in the zone ${zones[0]!.name}.`]
+  const machines = zones.map(each => ({ ...each, name: `the zone ${each.name}` }))
+  const losses = lossesIn({ ...rest, lacks, machines })
+  return losses.length > 0 ? losses : [`Any one zone can fail: ${zones.map(({ name }) => name).join(', ')}.`]
 }
 
 /** Whether the host of these is down. Its proxy is missed some seconds after its server and sentinel. */

@@ -10,7 +10,7 @@ import { answerOf, type Heard, infosOf, type Observation, whereIn } from './obse
 import { machineOf, type Placement, placementIn } from './placement.ts'
 import { minReplicasOf } from './process.ts'
 import { isDown, isModeKnown, type ReplicaRow, type Report, type ServerRow } from './report.ts'
-import { majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
+import { byZones, majorityOf, type Need, type Resilience, resilienceOf } from './resilience.ts'
 import { isPassive, ownServers, type SiteRow } from './site.ts'
 
 type Kind = DeploymentMember['kind']
@@ -19,6 +19,8 @@ export interface MemberRow {
   readonly kind: Kind
   readonly address: string
   readonly machine: string
+  /** Missing if it is unknown. */
+  readonly zone?: string
   /** Of a server in the record. */
   readonly role: 'voter' | 'learner' | null
   /** Whether a record has it. */
@@ -52,7 +54,9 @@ export interface SeenServers {
 }
 
 export function outlookOf({ members, needs }: Roster): Outlook {
-  return { members, resilience: needs?.length ? resilienceOf(needs, machinesOf(members)) : null }
+  if (!needs?.length) return { members, resilience: null }
+  const zones = byZones(needs, members)?.machines
+  return { members, resilience: { ...resilienceOf(needs, machinesOf(members)), ...(zones && { zones }) } }
 }
 
 export function joined(rosters: readonly Roster[]): Roster {
@@ -81,10 +85,13 @@ function rowOf(
   state: MemberRow['state'],
   entry: DeploymentMember | undefined = entryOf(placement.record, kind, where),
 ): MemberRow {
+  const address = entry === undefined ? where : addressOf(entry)
+  const zone = placement.zones.get(where) || placement.zones.get(address)
   return {
     kind,
-    address: entry === undefined ? where : addressOf(entry),
+    address,
     machine: machineOf(placement, where, entry),
+    ...(zone && { zone }),
     role: kind !== 'server' || entry === undefined ? null : entry.role === 'voter' ? 'voter' : 'learner',
     listed: entry !== undefined,
     drained: entry?.drained === true,

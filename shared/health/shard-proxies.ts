@@ -34,13 +34,14 @@ export function distinctProxies(heard: readonly HeardProxy[]): HeardProxy[] {
 /** @param servers a proxy at the host of one is on its machine */
 export function proxyMembers(proxies: readonly HeardProxy[], servers: readonly MemberRow[]): MemberRow[] {
   return proxies.map(proxy => {
-    const { host, isDrained, isWatching, machine, state, url, version } = proxy
+    const { host, isDrained, isWatching, machine, state, url, version, zone } = proxy
     const address = addressOfProxy(proxy)
     const neighbour = servers.find(each => hostIn(each.address) === host)
     return {
       kind: 'proxy',
       address,
       machine: neighbour?.machine ?? machine ?? machineByAddress(address),
+      ...(zone && { zone }),
       role: null,
       listed: false,
       drained: isDrained,

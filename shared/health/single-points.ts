@@ -1,7 +1,7 @@
-/** Settings and placements by which one host could stop a deployment that was made to survive that. */
+/** Settings and placements by which one host or zone could stop a deployment made to survive that. */
 import { machineByAddress } from './placement.ts'
 import type { Report } from './report.ts'
-import { type Lack, lossesIn, type Need, resilienceOf } from './resilience.ts'
+import { byZones, type Lack, lossesIn, type Need, resilienceOf, zoneLosses } from './resilience.ts'
 import type { MemberRow, Roster } from './roster.ts'
 import { type Problems, problem } from './verdict.ts'
 import { shellWord } from './words.ts'
@@ -47,7 +47,13 @@ export function* ofSinglePoints({ members, needs }: Roster, remedies: Remedies):
     return isCrowded ? MOVE_APART : (remedies[of] ?? REMEDIES[of])
   }
   const advice = resilience.machines.flatMap(({ name, lacks }) => lacks.map(of => adviceOn(name, of)))
-  if (advice.length === 0 || resilience.lacks.length > 0) return
+  if (resilience.lacks.length > 0) return
+  if (advice.length === 0) {
+    const zones = byZones(whole, members)?.machines ?? []
+    if (zones.length > 1 && zones.some(({ lacks }) => lacks.length > 0))
+      yield problem('single-zone', null, zoneLosses({ ...resilience, zones }).join(' '))
+    return
+  }
   const facts = lossesIn(resilience).join(' ') || `All servers run on one host, ${[...hosts]}.`
   yield problem('single-point', null, facts, { remedy: [...new Set(advice)].join(' ') })
 }

@@ -1,5 +1,5 @@
 /** INFO health and its metrics, for a server or a sentinel. shared/health/process.ts reads these lines. */
-import { firstExpiry } from '../health/certificates.ts'
+import { expiriesOf } from '../health/certificates.ts'
 import { type Checkup, type Finding, ownSeverity, readinessOf } from '../health/checkup.ts'
 import type { Code } from '../health/conditions.ts'
 import type { Certificates, Resources } from '../ports/process.ts'
@@ -70,7 +70,7 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
     ),
     metricOnly((s: Subject) => s.wallMs / 1000, gauge('holdfast_time_seconds', 'The clock of the process.')),
     metricOnly(
-      (s: Subject) => firstExpiry(s.process.certificates)?.at ?? null,
+      (s: Subject) => expiriesOf(s.process.certificates)[0]?.at ?? null,
       gauge(
         'holdfast_certificate_expiry_timestamp_seconds',
         "When the first of its certificates, or its CA's, expires.",

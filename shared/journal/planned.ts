@@ -13,6 +13,7 @@ const OF_A_JOB: readonly Code[] = [
   ...RECOVERY,
   'fragile',
   'single-point',
+  'single-zone',
   'open-slots',
   'no-slots',
   'not-recorded',

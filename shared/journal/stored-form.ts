@@ -13,6 +13,7 @@ export const LATER_CODES: readonly Code[] = [
   'proxy-outdated',
   'proxy-password',
   'single-point',
+  'single-zone',
   'site-waiting',
   'slow-clients',
   'versions-differ',

@@ -5,6 +5,8 @@ export interface Certificate {
   readonly serial: string
   /** Wall-clock ms. */
   readonly expiresAt: number
+  /** Missing if only the end is known. */
+  readonly lifeMs?: number
 }
 
 /**
@@ -38,6 +40,13 @@ export interface Resources {
   readonly memory: { readonly used: number; readonly limit: number }
 }
 
+/** What the operator or a cgroup lets the process take. */
+export interface MemoryLimit {
+  readonly bytes: number
+  /** By HOLDFAST_MEMORY_LIMIT, as in the chart's pods. */
+  readonly isGiven: boolean
+}
+
 export interface ProcessInfo {
   pid: number
   rss: number
@@ -52,6 +61,8 @@ export interface ProcessInfo {
   configFile: string
   os: string
   totalMemory: number
+  /** Null or missing if there is only the memory of the machine. */
+  memoryLimit?: MemoryLimit | null
   nodeVersion: string
   /** Holdfast's own version, the first eight characters of the commit, and both in one string. */
   version: string
@@ -74,6 +85,8 @@ export interface Process {
   readonly hostName: string
   /** The name that it announces for its host, which in a container is not `hostName`. */
   readonly machine?: string
+  /** The same for the zone of that host. */
+  readonly zone?: string
   info(): ProcessInfo
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void

@@ -36,6 +36,7 @@ export interface ProxyDetails {
   readonly capacity: number
   readonly version?: string | undefined
   readonly machine?: string | undefined
+  readonly zone?: string | undefined
   /** For applications. */
   readonly url?: string | undefined
   /** What it finds wrong with its certificates: the code of a condition, a space, and the detail. */
@@ -48,6 +49,7 @@ const details = record({
   capacity: count,
   version: optional(word),
   machine: optional(word),
+  zone: optional(word),
   url: optional(word),
   certificate: optional(matching(/^[ -~]{1,200}$/)),
 })

@@ -37,6 +37,8 @@ export const CONSTANT: Record<string, string> = {
   tcp_port: FIXED,
   total_system_memory: FIXED,
   mem_capacity: FIXED,
+  mem_limit: FIXED,
+  mem_limit_given: FIXED,
   used_memory_startup: FIXED,
   cluster_connections: NO_CLUSTER,
   cluster_enabled: NO_CLUSTER,

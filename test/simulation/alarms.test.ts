@@ -15,9 +15,9 @@ class Hosts extends SimulatedTestbed {
   private readonly output = join(this.directory, 'hosts')
 
   /** The first has the primary, and the tools ask the second. */
-  static async founded(machines?: Record<string, string>): Promise<Hosts> {
+  static async founded(machines?: Record<string, string>, zones?: Record<string, string>): Promise<Hosts> {
     const it = new Hosts(Number(process.env.HOLDFAST_SEED ?? 1))
-    it.world.machines = machines
+    Object.assign(it.world, { machines, zones })
     for (let i = 0; i < 3; i++) await it.addHost(false)
     await it.install(it.hosts, it.hosts)
     await it.must(`members found ${it.hosts.map(({ name }) => name).join(' ')} --proxy-port 16379`)
@@ -284,6 +284,18 @@ test('pods on one node are an alarm until they have moved, and a dead node is re
   expect(await alarms()).toEqual([])
   expect(it.client(it.hosts[0], 26379).ask('SENTINEL SENTINELS mymaster')).toMatch(/machine(\W|\d)+c\b/)
   expect((await it.run('status')).stdout).toContain('no other host, with c down')
+})
+
+test('two of three hosts in one zone are an alarm until one has moved', async () => {
+  using it = await Hosts.founded(undefined, onNodes('x', 'y', 'y'))
+  const alarms = async () => (await it.news()).filter(each => each.includes('zone'))
+  expect((await it.run('status')).stdout).toMatch(/any one host\nwarning: The loss of the zone y would leave/)
+  await alarms()
+  it.world.zones = onNodes('x', 'y', 'z')
+  await shutDown(it.hosts[2])
+  await boot(it.hosts[2])
+  expect(await alarms()).toEqual(['ended single-zone'])
+  expect((await it.run('status')).stdout).toContain('Any one zone can fail: x, y, z.')
 })
 
 test('a cluster knows which pods share a node, and the node of dead ones', async () => {

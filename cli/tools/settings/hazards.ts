@@ -1,10 +1,12 @@
 /**
  * The changes of directives that destroy data or lock somebody out, which the tools make only with --force.
- * The servers take them all, as Redis does.
+ * The servers take them all, as Redis does, except a size beyond HOLDFAST_MEMORY_LIMIT.
  */
 
 import { AUTO } from '../../../server/config/directives/backup.ts'
+import { misfit } from '../../../server/config/memory-fit.ts'
 import { capacityFor } from '../../../server/memory/granule.ts'
+import type { MemoryLimit } from '../../../shared/ports/process.ts'
 import { CACHE_LINES } from '../../cache.ts'
 import { Mistake } from '../../mistake.ts'
 import { count, size, warn } from '../output.ts'
@@ -23,6 +25,8 @@ export interface Situation {
   readonly replicas: number
   /** Of the server with the most. */
   readonly connections: number
+  /** Of the server with the least memory, if any knows its own. */
+  readonly memoryLimit?: MemoryLimit | undefined
   /** May take as long as a start. */
   contents(): Contents
 }
@@ -54,6 +58,7 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
       'not make a store of this cache, which still gives up its data after a loss',
   ],
   [/^maxmemory$/, beyondCapacity],
+  [/./, beyondMemory],
   [/^repl-backlog-size$/, largeBacklog],
   [
     /^maxmemory(-clients)?$/,
@@ -182,6 +187,10 @@ function beyondCapacity({ before, after, contents }: Change): string | false {
     contents().bytes > room &&
     `keep the servers from starting, because without a limit they have room for ${size(room)}`
   )
+}
+
+function beyondMemory({ name, before, after, memoryLimit }: Change): string | false {
+  return (memoryLimit && misfit(name, before.text(name), after.text(name), memoryLimit)) ?? false
 }
 
 /** A cache is always full, so a modest step is no hazard. */

@@ -1,4 +1,5 @@
 /** What a change would do to a running deployment, and the commands that revert it. */
+import { MISFIT } from '../../../server/config/memory-fit.ts'
 import { directiveName, isShared } from '../../../server/config/shared-directives.ts'
 import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
@@ -29,8 +30,13 @@ function situationOf(infos: readonly Fields[]): Situation {
   )
   const databases = most(info => 1 + Number(linesOf(info, /^db(\d+)$/).at(-1)?.[0] ?? -1))
   const primaries = infos.filter(({ role }) => role === 'master')
+  const [memoryLimit] = infos
+    .map(info => ({ bytes: sum(info.mem_limit), isGiven: info.mem_limit_given === '1' }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => a.bytes - b.bytes)
   return {
     state: 'running',
+    memoryLimit,
     replicas: Math.min(infos.length - 1, ...primaries.map(info => listedReplicas(info).length)),
     connections: most(info => sum(info.connected_clients, info.connected_slaves, info.cluster_connections)),
     contents: () => ({ bytes, databases }),
@@ -76,6 +82,9 @@ export async function previewDirectives(
     throw new Mistake(
       `Nothing was changed, because ${fixed[0]} needs a restart. ${restartAdvice(pairs, hazards, isOfUp)}`,
     )
+  // Such a server refuses it, so --force is no way.
+  const tooLarge = situation.memoryLimit?.isGiven && hazards.find(each => each.includes(MISFIT))
+  if (tooLarge) throw new Mistake(`Nothing was changed, because ${tooLarge}.`)
   const names = [...new Set(setups.flatMap(setup => setup.with(others).differences(setup)))]
   const former = setups.map(setup =>
     names.flatMap(name => [

@@ -1,5 +1,5 @@
 /** The members in `status`, and what can fail now. */
-import { lossesIn, whatCanFail } from '../../../shared/health/resilience.ts'
+import { lossesIn, whatCanFail, zoneLosses } from '../../../shared/health/resilience.ts'
 import type { MemberRow, Outlook } from '../../../shared/health/roster.ts'
 import type { Problem } from '../../../shared/health/verdict.ts'
 
@@ -8,7 +8,7 @@ export function describeOutlook({ members, resilience }: Outlook, problems: read
     rows.length === 0 ? [] : [`${title}: ${rows.map(({ address }) => address).join(', ')}`]
   const learners = members.filter(({ role }) => role === 'learner')
   const drained = members.filter(row => row.drained)
-  const losses = resilience === null ? [] : lossesIn(resilience)
+  const losses = resilience === null ? [] : [...lossesIn(resilience), ...zoneLosses(resilience)]
   return [
     ...line('learners', learners),
     ...line('drained', drained),

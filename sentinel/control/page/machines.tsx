@@ -1,5 +1,5 @@
 /** Shows the members by the machines that they run on, and what the loss of each would do. */
-import { lacksText, whatCanFail } from '../../../shared/health/resilience.ts'
+import { lacksText, whatCanFail, zoneLosses } from '../../../shared/health/resilience.ts'
 import type { MemberRow } from '../../../shared/health/roster.ts'
 import { Sign } from './servers.tsx'
 import type { Level, Verdict } from './verdict.ts'
@@ -26,12 +26,14 @@ export function Machines({
       <h2>
         What can fail now? <span>{resilience ? whatCanFail(resilience, members) : 'unknown'}</span>
       </h2>
+      {resilience?.zones && <p>{zoneLosses(resilience).join(' ')}</p>}
       <div>
         {names.map(name => {
           const lacks = resilience?.machines.find(each => each.name === name)?.lacks ?? []
+          const zone = members.find(each => each.machine === name && each.zone)?.zone
           return (
             <article key={name}>
-              <h3>{name}</h3>
+              <h3>{zone ? `${name} (${zone})` : name}</h3>
               <ul>
                 {members
                   .filter(({ machine }) => machine === name)

@@ -170,7 +170,8 @@ function flagsOf(state: SentinelState, found: Master, inst: Instance): string {
 export function fieldsOf(state: SentinelState, found: Master, inst: Instance, now: number): string[] {
   // Some clients (redis-py, node-redis) take the primary from here. Redis names the old one until the end of
   // the failover, which still accepts writes there; ours is a replica from the promotion on.
-  const { host, port, runId, machine } = inst === found.primary && !inst.sdown ? currentAddress(found) : inst
+  const { host, port, runId, machine, zone } =
+    inst === found.primary && !inst.sdown ? currentAddress(found) : inst
   const fields: [string, string | number][] = [
     ['name', nameOf(state, inst)],
     ['ip', announced(state, host)],
@@ -201,6 +202,7 @@ export function fieldsOf(state: SentinelState, found: Master, inst: Instance, no
     fields.push(...(inst.kind === 'master' ? masterFields(state, found, now) : replicaFields(inst)))
   }
   if (machine !== '') fields.push(['machine', machine])
+  if (zone !== '') fields.push(['zone', zone])
   const words: string[] = []
   for (const [name, value] of fields)
     words.push(name, typeof value === 'number' ? String(Math.round(value)) : value)

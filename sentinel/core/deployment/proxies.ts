@@ -28,6 +28,7 @@ interface ProxyRow {
   readonly login: ProxyLogin | undefined
   /** Unlike the other details, it outlasts the proxy. */
   readonly machine: string | undefined
+  readonly zone: string | undefined
 }
 
 interface Report {
@@ -103,6 +104,7 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
         details: detailsOf(proxy),
         login: proxy?.login(),
         machine: last?.details?.machine,
+        zone: last?.details?.zone,
       }
     }),
     ...others.map(proxy => ({
@@ -113,6 +115,7 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
       details: detailsOf(proxy),
       login: proxy.login(),
       machine: proxy.details?.machine,
+      zone: proxy.details?.zone,
     })),
   ]
 }
@@ -127,7 +130,8 @@ export function silentProxies(state: SentinelState, master: Master, now: number)
 }
 
 /** Names and values, as in SENTINEL PROXIES. */
-export function proxyFields({ host, port, state, isListed, details, login, machine }: ProxyRow): string[] {
+export function proxyFields(row: ProxyRow): string[] {
+  const { host, port, state, isListed, details, login, machine, zone } = row
   const load = details ? ['clients', `${details.clients}`, 'capacity', `${details.capacity}`] : []
   const standing = login && state !== 'down' ? ['login', login] : []
   const about = (['version', 'url', 'certificate'] as const).flatMap(name =>
@@ -146,6 +150,7 @@ export function proxyFields({ host, port, state, isListed, details, login, machi
     ...standing,
     ...about,
     ...(machine ? ['machine', machine] : []),
+    ...(zone ? ['zone', zone] : []),
   ]
 }
 

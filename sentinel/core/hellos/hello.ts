@@ -74,8 +74,8 @@ function formatBadges(step: Step, master: Master, inst: Instance): string[] {
   const { deploymentId, record } = master
   const head = `${BADGE}${deploymentId},${record?.generation ?? 0},${listed(master, 'sentinel').length}`
   const shown = [record !== null && inst.kind === 'sentinel' ? jsonOf(record) : '']
-  if (inst.kind === 'sentinel' && step.state.environment.machine)
-    shown.push(formatMachines(step.state, master))
+  const { machine, zone } = step.state.environment
+  if (inst.kind === 'sentinel' && (machine || zone)) shown.push(formatMachines(step.state, master))
   return shown.map(each => `${head},${formatHello(step, master, inst)},${each}`)
 }
 

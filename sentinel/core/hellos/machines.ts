@@ -1,33 +1,44 @@
 /*
  * Sentinels tell each other their machines, and those of their peers and replicas, so that one that restarts
  * learns again where a dead member was. This goes in a second badge, in the place of the record, where
- * release 0.5.0 passes over it in silence.
+ * release 0.5.0 passes over it in silence. Release 0.6.0 reads each entry up to the machine, before the zone.
  */
-import { pairsOf, parsed, word } from '../../../shared/replication/schema.ts'
+import { listOf, optional, parsed, text, word } from '../../../shared/replication/schema.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
 
 /** By `Instance.name`. */
-export type Machines = ReadonlyMap<string, string>
+export type Machines = ReadonlyMap<string, { readonly machine: string; readonly zone: string }>
 
-const pairs = pairsOf(word)
+type Entry = [name: string, machine: string, zone?: string]
+
+const entries = listOf(
+  each => Array.isArray(each) && text(each[0]) && word(each[1]) && optional(word)(each[2]),
+)
 
 function othersOf({ replicas, sentinels }: Master): Instance[] {
   return [...replicas.values(), ...sentinels.values()]
 }
 
 export function formatMachines({ environment, myid }: SentinelState, master: Master): string {
-  const others = othersOf(master).map(({ name, machine }) => [name, machine])
-  return JSON.stringify([[myid, environment.machine], ...others])
+  const own = { name: myid, machine: environment.machine ?? '', zone: environment.zone ?? '' }
+  const all = [own, ...othersOf(master)]
+  return JSON.stringify(
+    all.map(({ name, machine, zone }) => (zone ? [name, machine, zone] : [name, machine])),
+  )
 }
 
-export function parseMachines(text: string): Machines {
-  return new Map(text.startsWith('[') ? parsed<[string, string][]>(text, pairs) : null)
+export function parseMachines(json: string): Machines {
+  const told = json.startsWith('[') ? parsed<Entry[]>(json, entries) : null
+  return new Map(told?.map(([name, machine, zone = '']) => [name, { machine, zone }]))
 }
 
 /** From any badge on our port: a sender that no longer announces a machine sends only the first. */
 export function noteMachines(master: Master, senderId: string, told: Machines): void {
   const sender = master.sentinels.get(senderId)
   if (sender === undefined) return
-  sender.machine = told.get(senderId) ?? ''
-  for (const each of othersOf(master)) if (!each.command.connected) each.machine ||= told.get(each.name) ?? ''
+  Object.assign(sender, told.get(senderId) ?? { machine: '', zone: '' })
+  for (const each of othersOf(master).filter(({ command }) => !command.connected)) {
+    each.machine ||= told.get(each.name)?.machine ?? ''
+    each.zone ||= told.get(each.name)?.zone ?? ''
+  }
 }

@@ -33,7 +33,7 @@ const QUORUM = 'quorum_'
 const PREFIXES = 'master|slave|replica|quorum|deployment|site|holdfast_replica|health_disk|health_ready'
 /** The lines that matter, about one in eight. */
 const FIELD = new RegExp(
-  `^(${LINEAGE_FIELDS}|server_time_usec|holdfast_machine|(?:${PREFIXES})_\\w+):(.*)`,
+  `^(${LINEAGE_FIELDS}|server_time_usec|holdfast_machine|holdfast_zone|(?:${PREFIXES})_\\w+):(.*)`,
   'gm',
 )
 /** With this many pending requests a change of role is asked about later, so that PINGs find room. */
@@ -46,7 +46,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   inst.info = reply
   inst.infoRefresh = now
   inst.masterLinkDownMs = 0
-  inst.machine = ''
+  inst.machine = inst.zone = ''
   inst.holdsKeys = false
   inst.loading = false
   inst.guards = false
@@ -68,6 +68,7 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
     else if (name === 'run_id') noteRunId(step, master, inst, value)
     else if (name === 'server_time_usec') inst.clock = clockOffset(value, sentAt, now)
     else if (name === 'holdfast_machine') inst.machine = value
+    else if (name === 'holdfast_zone') inst.zone = value
     else if (name === 'master_host') following.host = value
     else if (name === 'master_port') following.port = Number(value)
     else if (name.startsWith(QUORUM)) quorum[name] = value

@@ -5,11 +5,17 @@ import { getHeapStatistics } from 'node:v8'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { sysctl } from '../../../shared/io/libc.ts'
 import type { Build } from '../../../shared/io/log/startup.ts'
-import { announcedMachine } from '../../../shared/io/process/machine.ts'
+import { announcedPlace } from '../../../shared/io/process/machine.ts'
 import { writePidFile } from '../../../shared/io/process/process-marks.ts'
 import type { Supervision } from '../../../shared/io/process/supervision.ts'
 import type { Log } from '../../../shared/ports/log.ts'
-import type { Certificates, Process, ProcessInfo, Resources } from '../../../shared/ports/process.ts'
+import type {
+  Certificates,
+  MemoryLimit,
+  Process,
+  ProcessInfo,
+  Resources,
+} from '../../../shared/ports/process.ts'
 
 const MICROS = 1e-6
 const USUAL_PAGE = 4096
@@ -46,7 +52,7 @@ export function systemProcess(
     pid: process.pid,
     bootId: bootId(),
     hostName: hostname(),
-    machine: announcedMachine(),
+    ...announcedPlace(),
     info,
     exit(code) {
       beforeEnd()
@@ -141,6 +147,13 @@ export class SystemProcessInfo implements ProcessInfo {
     this.buildId = `${version}-${commit}`
     this.certificates = certificates
     this.resources = resources
+  }
+
+  get memoryLimit(): MemoryLimit | null {
+    const given = Number(process.env.HOLDFAST_MEMORY_LIMIT)
+    if (Number.isSafeInteger(given) && given > 0) return { bytes: given, isGiven: true }
+    const bytes = this.resources?.memory.limit ?? this.totalMemory
+    return bytes < this.totalMemory ? { bytes, isGiven: false } : null
   }
 
   get rss(): number {

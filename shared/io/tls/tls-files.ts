@@ -120,8 +120,9 @@ export class TlsFiles {
 
 /** Of the first certificate of a text in PEM format. */
 export function summaryOf(pem: Buffer | string): Certificate {
-  const { serialNumber, validToDate } = certificatesIn(Buffer.from(pem))[0]!.parsed
-  return { serial: serialNumber, expiresAt: validToDate.getTime() }
+  const { serialNumber, validFromDate, validToDate } = certificatesIn(Buffer.from(pem))[0]!.parsed
+  const expiresAt = validToDate.getTime()
+  return { serial: serialNumber, expiresAt, lifeMs: expiresAt - validFromDate.getTime() }
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Server as NetServer } from 'node:net'
 import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
-import { certificateFindings, firstExpiry } from '../../health/certificates.ts'
+import { certificateFindings, expiriesOf } from '../../health/certificates.ts'
 import { CONDITIONS } from '../../health/conditions.ts'
 import type { Log } from '../../ports/log.ts'
 import type { Certificates } from '../../ports/process.ts'
@@ -123,7 +123,7 @@ export class Tls {
     if (this.loaded === null) return
     for (const { code, detail } of certificateFindings(this.certificates, Date.now()))
       this.log.warning(`TLS: ${detail}. ${CONDITIONS[code].remedy}`)
-    const leftMs = (firstExpiry(this.certificates)?.at ?? 0) - Date.now()
+    const leftMs = (expiriesOf(this.certificates)[0]?.at ?? 0) - Date.now()
     const ms = leftMs > 0 ? Math.min(leftMs + 1000, REMINDER_MS) : REMINDER_MS
     this.reminder = setTimeout(() => this.remind(), ms).unref()
   }

@@ -1,5 +1,6 @@
 /* `holdfast status`, `user` and `config` on servers that share nothing. */
 import { expect, test } from 'vitest'
+import { startHoldfast } from '../../support/servers.ts'
 import { ask, at, holdfast, launch, mistake, startDeployment } from './tool.ts'
 
 test('differences are named without their hashes, and the tools end them', async () => {
@@ -29,4 +30,28 @@ test('differences are named without their hashes, and the tools end them', async
   const listed = await holdfast('user', 'list', '-u', replica!)
   expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/\nshop +1 +all +on /) })
   expect(out + listed.out).not.toMatch(/[0-9a-f]{64}/)
+})
+
+test('a size beyond HOLDFAST_MEMORY_LIMIT is refused, unless a file or the primary has it', async () => {
+  const start = (gib: number, ...more: string[]) =>
+    startHoldfast({
+      env: { HOLDFAST_MEMORY_LIMIT: `${gib * 2 ** 30}` },
+      args: ['--shared-config', 'yes', '--repl-diskless-sync-delay', '0', ...more],
+    })
+  const primary = await start(4, '--maxmemory', '500mb')
+  const following = ['--replicaof', '127.0.0.1', `${primary.port}`]
+  const [small, large] = await Promise.all([
+    start(1, '--maxmemory', '8gb', ...following),
+    start(16, ...following),
+  ])
+  for (const each of [small, large]) await expect.poll(() => ask(each, 'ROLE')).toContain('connected')
+  await ask(primary, 'CONFIG SET maxmemory 896mb')
+  for (const server of [primary, large]) {
+    for (const size of ['8gb', '0'])
+      await expect(ask(server, `CONFIG SET MAXMEMORY ${size}`)).rejects.toThrow(/not fit.*limits.memory/)
+  }
+  const refusal = await mistake('config', 'set', 'maxmemory', '2gb', '--force', '-u', at(primary))
+  expect(refusal).toMatch(/2gb would not fit into a memory limit of 1.0 GiB.*limits.memory/)
+  await ask(primary, 'CONFIG SET maxmemory 2gb')
+  await expect.poll(() => ask(small, 'CONFIG GET maxmemory')).toEqual(['maxmemory', `${2 ** 31}`])
 })

@@ -49,6 +49,7 @@ export interface Surroundings {
   receiver?: (host: string, body: string, answer: (problem: string) => void) => void
   /** HOLDFAST_MACHINE of the processes that start at an address. */
   machines?: Readonly<Record<string, string>>
+  zones?: Readonly<Record<string, string>>
   /** Adds a line to the trace. */
   note(who: string, text: string): void
 }

@@ -136,6 +136,7 @@ export class Machine extends Host {
         bootId: this.bootId,
         hostName: this.host,
         machine: this.world.machines?.[this.host],
+        zone: this.world.zones?.[this.host],
         exit: code => {
           if (!life.alive) return
           for (const run of atExit) run()

@@ -27,7 +27,11 @@ export class ProxyMachine extends Host {
   boot(): void {
     const { network } = this.world
     const life = this.beginLife()
-    const ports = { ...this.commonPorts(life), machine: this.world.machines?.[this.host] }
+    const ports = {
+      ...this.commonPorts(life),
+      machine: this.world.machines?.[this.host],
+      zone: this.world.zones?.[this.host],
+    }
     const store = createStore()
     store.load(this.configLines(this.config))
     const verbose = (text: string): void => {

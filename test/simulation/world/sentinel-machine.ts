@@ -71,6 +71,7 @@ export class SentinelMachine extends Host {
       now,
       environment: {
         machine: this.world.machines?.[this.host],
+        zone: this.world.zones?.[this.host],
         canExecute: () => false,
         canResolve: () => true,
         addressOf: host => this.addressOf(host),

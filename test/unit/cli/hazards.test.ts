@@ -68,6 +68,19 @@ test.each([
   expect(setups.map(setup => hazardsOf(setup, setup.with([[name, 'yes']]), RUNNING).length)).toEqual([1, 0])
 })
 
+test.each([
+  ['maxmemory 500mb', 'maxmemory 897mb', 'maxmemory 896mb'],
+  ['maxmemory 500mb', 'maxmemory 0', 'maxmemory 600mb'],
+  ['maxmemory 8gb', 'maxmemory 9gb', 'maxmemory 2gb'],
+  ['', 'repl-backlog-size 1gb', 'repl-backlog-size 100mb'],
+  ['', 'client-buffer-budget 1gb', 'client-buffer-budget 100mb'],
+])('in a cgroup of 1 GiB, after "%s", "%s" does not fit and "%s" does', (first, bad, good) => {
+  const before = new Setup().with(linesOf(first))
+  const situation = { ...RUNNING, memoryLimit: { bytes: 2 ** 30, isGiven: false } }
+  const of = (text: string) => hazardsOf(before, before.with(linesOf(text)), situation)
+  expect([of(bad), of(good)]).toEqual([[expect.stringContaining('1.0 GiB, which leaves 896.0 MiB')], []])
+})
+
 test('a new deployment may be a cache, but a forgotten unit is noticed', () => {
   expect(firstHazards(linesOf('appendonly no; save ; databases 1; backup-retention 5s'), 2)).toEqual([])
   for (const line of ['maxmemory 512', 'backup-retention 7', 'backup-max-size 10', 'rename-command INFO x'])

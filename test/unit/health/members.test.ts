@@ -319,6 +319,21 @@ test.each([
   expect(codesOf({ problems: [...ofCluster({ shards, down: [] }, '', LAG_LIMITS)] })).toEqual(codes)
 })
 
+test.each([
+  ['xyz', [], 'Any one zone can fail: x, y, z.', []],
+  ['xxx', [], 'Everything runs in the zone x.', []],
+  ['xxy', [], null, ['single-zone']],
+  ['xy', [], null, []],
+  ['xyz', ['c'], 'The loss of the zone x or the zone y would leave no majority of the voters', null],
+])('hosts in the zones %s, with %j down', (zones, down, sentence, codes) => {
+  const infos = Object.fromEntries([...zones].map((zone, at) => ['abc'[at], { holdfast_zone: zone }]))
+  const verdict = judge({ infos, down })
+  const lines = describeOutlook(verdict, verdict.problems).filter(line => line.includes('zone'))
+  expect(lines).toEqual(sentence === null ? [] : [expect.stringContaining(sentence)])
+  if (codes !== null) expect(codesOf(verdict)).toEqual(codes)
+  if (codes?.length) expect(verdict.problems[0].message).toContain('The loss of the zone x would leave')
+})
+
 test('a new first host is one warning, but an unlisted primary with data is a second primary', () => {
   const master = { 'deployment-id': 'shop' }
   const seen = observed({ master })

@@ -9,7 +9,7 @@ import { newKey, sign } from '../../../cli/certificates.ts'
 import { init } from '../../../cli/init/init.ts'
 import { renew } from '../../../cli/init/renew.ts'
 import { certificateFindings } from '../../../shared/health/certificates.ts'
-import { issuerOf } from '../../../shared/io/tls/tls-files.ts'
+import { issuerOf, summaryOf } from '../../../shared/io/tls/tls-files.ts'
 
 const AS_CA = ['basicConstraints=critical,CA:TRUE', 'keyUsage=critical,keyCertSign']
 
@@ -19,8 +19,9 @@ function initialized() {
   const flags = { hosts: ['a,b,c'], output }
   init({ ...flags, tls: true })
   const read = (name: string) => readFileSync(join(output, name), 'utf8')
+  const inEightDays = Date.now() + 8 * 86_400_000
   const codes = (...cas: string[]) =>
-    certificateFindings({ issuer: issuerOf(read('a/tls/tls.crt'), cas) }, Date.now()).map(({ code }) => code)
+    certificateFindings({ issuer: issuerOf(read('a/tls/tls.crt'), cas) }, inEightDays).map(({ code }) => code)
   return { flags, output, read, codes }
 }
 
@@ -38,6 +39,7 @@ test('only the keys and certificates of the hosts change', () => {
 test('a CA that expires soon is renewed, and old and new files fit each other', () => {
   const { flags, output, read, codes } = initialized()
   const oldCa = sign('Holdfast CA', read('secrets/ca.key'), AS_CA, 10)
+  expect(certificateFindings({ issuer: summaryOf(oldCa) }, Date.now()), 'when it is new').toEqual([])
   const oldCert = read('a/tls/tls.crt')
   writeFileSync(join(output, 'ca.crt'), oldCa)
   expect(codes(oldCa)).toEqual(['certificate-expiring'])

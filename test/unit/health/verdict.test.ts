@@ -157,6 +157,14 @@ test.each([
     expect(certificateFindings({ [role]: { expiresAt } }, 0).map(({ code }) => code)).toEqual(codes)
 })
 
+test('a short-lived certificate warns only when its renewal is overdue, and does not hide its CA', () => {
+  const week = (left: number) => ({ expiresAt: left * DAY_MS, lifeMs: 7 * DAY_MS })
+  const details = certificates => certificateFindings(certificates, 0).map(({ detail }) => detail)
+  expect([7, 7 / 3, 1.7].map(left => details({ server: week(left) }).length)).toEqual([0, 0, 1])
+  const issuer = { expiresAt: 20 * DAY_MS, lifeMs: 3650 * DAY_MS }
+  expect(details({ server: week(5), issuer })).toEqual([expect.stringContaining('its CA')])
+})
+
 test('a starved host is one note, and leaves the deployment healthy', () => {
   const starved = { health_status: 'healthy', health_note0: 'code=cpu-starved,severity=note,detail=it waits' }
   const servers = [PRIMARY, REPLICA, REPLICA].map(info => ({ ...info, ...starved }))

@@ -129,7 +129,7 @@ groups:
           severity: "warning"
           component: "availability"
         annotations:
-          summary: "A certificate expires within 30 days: {{ $labels.instance }} of {{ $labels.job }}"
+          summary: "A certificate expires soon: {{ $labels.instance }} of {{ $labels.job }}"
           description: "Replace the file, which is read within a minute. For a deployment from init, \"holdfast init --renew --hosts <all>\" makes new ones."
           runbook_url: "docs/runbook.md#holdfastcertificateexpiring"
       - alert: "HoldfastBackupFailing"
@@ -403,14 +403,14 @@ groups:
           description: "{{ if eq $labels.code \"proxy-full\" }}Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.{{ end }}{{ if eq $labels.code \"proxy-near-limit\" }}Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.{{ end }}"
           runbook_url: "docs/runbook.md#holdfastproxyfull"
       - alert: "HoldfastFragile"
-        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"fragile|single-point\"}) >= 0.5"
+        expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"fragile|single-point|single-zone\"}) >= 0.5"
         for: "5m"
         labels:
           severity: "warning"
           component: "availability"
         annotations:
-          summary: "{{ if eq $labels.code \"fragile\" }}Fewer hosts may fail than planned{{ end }}{{ if eq $labels.code \"single-point\" }}The loss of one host would stop the deployment{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
-          description: "{{ if eq $labels.code \"fragile\" }}Start the members that are down, or run \"holdfast members replace <old> <new>\".{{ end }}{{ if eq $labels.code \"single-point\" }}\"holdfast status\" names the setting or the placement that is at fault.{{ end }}"
+          summary: "{{ if eq $labels.code \"fragile\" }}Fewer hosts may fail than planned{{ end }}{{ if eq $labels.code \"single-point\" }}The loss of one host would stop the deployment{{ end }}{{ if eq $labels.code \"single-zone\" }}The loss of one zone would stop the deployment{{ end }}: {{ with $labels.master_name }}{{ . }} of {{ end }}{{ $labels.job }}"
+          description: "{{ if eq $labels.code \"fragile\" }}Start the members that are down, or run \"holdfast members replace <old> <new>\".{{ end }}{{ if eq $labels.code \"single-point\" }}\"holdfast status\" names the setting or the placement that is at fault.{{ end }}{{ if eq $labels.code \"single-zone\" }}Spread the servers and the sentinels evenly over three zones, and the proxies over two or more.{{ end }}"
           runbook_url: "docs/runbook.md#holdfastfragile"
       - alert: "HoldfastMembersUnrecorded"
         expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=~\"not-recorded|not-a-member\"}) >= 0.5"

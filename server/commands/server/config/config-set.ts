@@ -5,6 +5,7 @@ import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import { replyAfter } from '../../../catalog/forwarding.ts'
+import { refuseMisfit } from '../../../config/memory-fit.ts'
 import { isShared } from '../../../config/shared-directives.ts'
 import { awaitMode, isModeUnconfirmed } from '../../../quorum/directives.ts'
 import type { NodeContext } from '../../../subsystems.ts'
@@ -29,6 +30,8 @@ export const configSet = command<NodeContext>({
     }
     const pairs: [string, string][] = []
     for (let i = 2; i < args.argc; i += 2) pairs.push([args.text(i), args.text(i + 1)])
+    const refusal = refuseMisfit(server.store, pairs, server.parts.world.process().memoryLimit)
+    if (refusal !== null) return reply.error(refusal)
     const { quorum, replication, sharing } = node
     const mode = lowerCase(pairs.find(([name]) => lowerCase(name) === 'quorum-writes')?.[1] ?? '')
     const awaitsMode = mode !== '' && ctx.mayWait() && quorum.governs && !replication.isReplica()
