@@ -71,7 +71,8 @@ export const collect = (value: string, before: string[] = []): string[] => [...b
 const TARGET_HELP = `
 A target is host:port, ./path of a socket, or a URL: redis://user:password@host:port/db,
 rediss:// (TLS), valkey://, unix:///path, redis+sentinel://host:port,host:port/name.
-List several sentinels with commas. The default is HOLDFAST_URL, else the appliance in ./data.`
+List several sentinels with commas. The default is HOLDFAST_URL, else the appliance in ./data,
+or in a pod its release.`
 
 export function addTargetFlags(command: Command): Command {
   command

@@ -10,7 +10,7 @@ import { openForTool } from '../../../cli/backups/store-access.ts'
 import { S3Store } from '../../../server/io/backup/s3/s3-store.ts'
 import { hasSeaweedFs, SeaweedFs } from '../../support/seaweedfs.ts'
 import { startHoldfast } from '../../support/servers.ts'
-import { ask, at, directory, holdfast, mistake } from '../cli/tool.ts'
+import { ask, at, directory, holdfast, launch, mistake } from '../cli/tool.ts'
 
 const KEY = 'the-key-that-encrypts-0123456789abcdef'
 const credentialsFile = join(directory, 'credentials')
@@ -96,6 +96,15 @@ describe.skipIf(!hasSeaweedFs)('with SeaweedFS', () => {
     expect((await holdfast('backups', 'verify', at(server))).out).toMatch(
       /^The backup is sound: loaded 1 key as of/,
     )
+    // In a pod, the release's word on its store counts. This identity lacks its variables, and asks nobody.
+    const pod = { HOLDFAST_FULLNAME: 'db', HOLDFAST_SENTINELS: 'unused:1' }
+    const list = (env: Record<string, string>) => launch(['backups', at(server)], { env }).ended
+    const identity = { HOLDFAST_BACKUP_S3_AUTH: 'web-identity' }
+    expect((await list(identity)).err).toContain('Your token goes only to a store that you name')
+    expect((await list({ ...pod, ...identity })).err).toContain('needs the environment variable AWS_')
+    expect(await list({ ...pod, HOLDFAST_BACKUP_CREDENTIALS_FILE: credentialsFile })).toMatchObject({
+      code: 0,
+    })
     const served = await ask(server, 'GET served')
     await server.kill9()
 
