@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { stampSaved } from '../../sentinel/config/saved-state.ts'
 import { hashOf } from '../../shared/acl/user.ts'
 import { quoteArg, splitArgs } from '../../shared/config/split-args.ts'
+import { isDiskFull } from '../../shared/disk/attempt.ts'
 import { existsChecked, readChecked } from '../../shared/io/disk/checked-files.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
@@ -48,7 +49,7 @@ export function forgetRemovedSentinels(pod: Pod): void {
     return host === undefined || pod.sentinels.some(peer => samePeer(peer, { host, port: Number(port) }))
   })
   const changed = kept.map(line => withPresentSentinels(pod, line))
-  if (changed.join('\n') !== lines.join('\n')) writeState(pod, changed)
+  if (changed.join('\n') !== lines.join('\n')) amendState(pod, changed)
 }
 
 /**
@@ -81,7 +82,7 @@ export function forgetFormerPasswords(pod: Pod): void {
   const hashes = words.filter(word => /^#[0-9a-f]{64}$/.test(word))
   if (hashes.length === 0 || hashes[0] === own) return
   const valid = hashes.includes(own) ? hashes.slice(hashes.indexOf(own)) : [own]
-  writeState(pod, lines.with(at, [...words.filter(word => !hashes.includes(word)), ...valid].join(' ')))
+  amendState(pod, lines.with(at, [...words.filter(word => !hashes.includes(word)), ...valid].join(' ')))
 }
 
 /** The words after `sentinel <directive> <name of the primary>`; none for any other line. */
@@ -93,6 +94,18 @@ function valuesOf(pod: Pod, directive: string, line: string): string[] {
 /** No lines if it is beyond repair, which the sentinel then reports. */
 function readState(pod: Pod): string[] {
   return readChecked(statePath(pod))?.text.split('\n') ?? []
+}
+
+/** A sentinel with its former state is better than none. */
+function amendState(pod: Pod, lines: readonly string[]): void {
+  try {
+    writeState(pod, lines)
+  } catch (error) {
+    if (!isDiskFull(String(error))) throw error
+    console.log(
+      `${(error as Error).message}. Restart this pod when there is room, to update its saved state.`,
+    )
+  }
 }
 
 function writeState(pod: Pod, lines: readonly string[]): void {

@@ -112,7 +112,8 @@ export class OldSentinels implements Disposable {
           await sleep(ASK_MS)
         }
       } catch (error) {
-        this.report(`No word from a sentinel of the source: ${(error as Error).message}`)
+        const risk = 'while none answers, a failover is noticed late and may lose writes'
+        this.report(`No word from a sentinel of the source (${risk}): ${(error as Error).message}`)
         await sleep(RETRY_MS, undefined, { ref: false })
       }
     }
