@@ -61,7 +61,7 @@ async function carryOut(op: Operation, flags: DrillFlags): Promise<Report> {
       handovers.push(...(await inTurn(op, writer!, `${prefix}handover`, () => handOver(op, deployment!))))
     await op.until(async () => (nowMs() < endMs ? 'it writes' : null), { waitMs: Infinity })
   }
-  return { handovers, ...(await exercise(op, deployment, ways, { prefix, meanwhile })) }
+  return { handovers, ...(await exercise(op, deployment, ways, { prefix, seconds, meanwhile })) }
 }
 
 /** Null if the target is one server or URL, whose user may only be an application. */

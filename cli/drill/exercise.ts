@@ -24,6 +24,8 @@ export interface Outcome {
 
 interface Course {
   readonly prefix?: string
+  /** How long `meanwhile` is to take at least. */
+  readonly seconds?: number
   /** Runs while all ways write. */
   readonly meanwhile?: (writers: readonly Writer[]) => Promise<void>
 }
@@ -36,11 +38,11 @@ export async function exercise(
   op: Operation,
   before: Deployment | null,
   ways: readonly Way[],
-  { prefix = PREFIX, meanwhile }: Course = {},
+  { prefix = PREFIX, seconds = 0, meanwhile }: Course = {},
 ): Promise<Outcome> {
   const { signal, waitMs = WAIT_SECONDS * 1000 } = op.options
   const { timeoutMs } = op.target
-  const writers = ways.map(way => new Writer(way, prefix))
+  const writers = ways.map(way => new Writer(way, prefix, seconds + waitMs / 1000))
   const write = async (): Promise<void> => {
     for (const writer of writers) writer.start()
     await all(writers.map(writer => writer.advance(WRITES, timeoutMs, signal)))

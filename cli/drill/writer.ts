@@ -10,7 +10,7 @@ import { Ledger, OPENING } from './ledger.ts'
 import type { Way } from './ways.ts'
 
 export const PREFIX = 'holdfast:drill:'
-/** The keys of a drill that was killed expire this long after its last write. */
+/** The keys of a drill that was killed expire by themselves. */
 const EXPIRY_S = 300
 const INTERVAL_MS = 10
 /** No waiting ends these. */
@@ -29,11 +29,14 @@ export class Writer {
   readonly name: string
   readonly lanes: readonly Lane[]
   private readonly client: Client
+  private readonly expiryS: number
   private trouble = 'no connection has been made'
   private isStopped = false
   private running: Promise<unknown> = Promise.resolve()
 
-  constructor(way: Way, prefix: string) {
+  /** @param outageS the longest that the drill sits out; a key that expired in it would look like a loss */
+  constructor(way: Way, prefix: string, outageS = 0) {
+    this.expiryS = EXPIRY_S + Math.ceil(outageS)
     this.name = way.name
     this.lanes = way.shards.map(slots => {
       return { key: keyIn(new Set(slots), prefix), ledger: new Ledger(), isOpen: false, value: null }
@@ -91,7 +94,7 @@ export class Writer {
     const failure = await attempt(all(deleting))
     this.client.disconnect()
     if (failure instanceof Mistake)
-      throw new Mistake(`${failure.message} The keys that are left expire within ${EXPIRY_S} s.`)
+      throw new Mistake(`${failure.message} The keys that are left expire within ${this.expiryS} s.`)
   }
 
   private until<T>(look: () => Promise<T | string>, waitMs: number, signal?: AbortSignal): Promise<T> {
@@ -120,11 +123,13 @@ export class Writer {
   /** Returns whether a write was acknowledged. */
   private async write(lane: Lane): Promise<boolean> {
     const { key, ledger } = lane
-    lane.isOpen ||= (await this.once(client => client.set(key, OPENING, 'EX', EXPIRY_S))) !== null
+    const { expiryS } = this
+    // One that got no reply may still be on its way.
+    lane.isOpen ||= (await this.once(client => client.set(key, OPENING, 'EX', expiryS, 'NX'))) !== null
     if (!lane.isOpen) return false
     const append = async (client: Client): Promise<void> => {
       // APPEND makes a key anew, without an expiry, if it was lost or evicted.
-      const sent = [client.append(key, ledger.entry), client.expire(key, EXPIRY_S).catch(() => 0)] as const
+      const sent = [client.append(key, ledger.entry), client.expire(key, expiryS).catch(() => 0)] as const
       const error = await sent[0].then(
         () => null,
         (why: Error) => why,

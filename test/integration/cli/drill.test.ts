@@ -58,7 +58,8 @@ describe('with sentinels', () => {
 
   test('it notices a lost and a doubled write, and leaves no key when it is interrupted', async () => {
     const { keys, interrupt } = await endless()
-    expect(await redis.ttl(keys[0]!)).toBeGreaterThan(0)
+    // A key that expired in an outage would look like a loss.
+    expect(await redis.ttl(keys[0]!)).toBeGreaterThan(3600)
     await redis.setrange(keys[0]!, 'drill 0 1 '.length, '3')
     const { code, ways, error } = await interrupt()
     expect([code, error]).toEqual([2, 'Interrupted.'])
