@@ -85,7 +85,10 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
   private async run(): Promise<void> {
     const { sentinels, source } = this
     const refused = (why: string): unknown => sentinels.view === null && this.report(why)
-    using hellos = new Hellos(source, hello => this.isOver || sentinels.hear(hello), refused)
+    const listener = (): Hellos => new Hellos(source, hello => this.isOver || sentinels.hear(hello), refused)
+    // Either server may die, and the hellos may be all that can be heard of the sentinels.
+    using atGiven = listener()
+    using atLast = listener()
     let last: Peer | null = null
     let aloneAt = Number.POSITIVE_INFINITY
     void this.repeat(async () => {
@@ -95,8 +98,9 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
       return true
     })
     await this.repeat(async () => {
-      last = this.present ?? last ?? (this.isServer ? source : null)
-      if (last !== null) hellos.listenAt(last)
+      last = this.present ?? last
+      if (this.isServer) atGiven.listenAt(source)
+      if (last !== null && last !== source) atLast.listenAt(last)
       this.remember()
       if (sentinels.view !== null) await this.choose()
       else if (performance.now() >= aloneAt) this.move(source)
@@ -113,7 +117,10 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
     this.move(null)
   }
 
-  /** The sentinels' address may be of no use in this network, while `follow.host` leads to that server. */
+  /**
+   * The sentinels' address comes first, because `follow.host` may be a Service that leads to any server. But
+   * it may be of no use in this network, while `follow.host` leads to that server.
+   */
   private async choose(): Promise<void> {
     const { primary, isLeaving } = this.sentinels.view!
     const address = nameOf(primary)
@@ -122,10 +129,9 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
       (this.isServer ? [primary, this.source] : [primary]).map(peer => this.runIdOfPrimary(peer)),
     )
     const isGiven =
+      named!.status === 'rejected' &&
       given?.status === 'fulfilled' &&
-      (named!.status === 'fulfilled'
-        ? named!.value === given.value
-        : (this.addresses.get(given.value) ?? address) === address)
+      (this.addresses.get(given.value) ?? address) === address
     const found = isGiven ? given : named!
     if (found.status === 'rejected') {
       this.move(null)
@@ -136,7 +142,7 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
     this.address = address
     this.addresses.set(found.value, address)
     this.log(`The sentinels of the source name ${address} as the primary of '${this.sentinels.name}'`)
-    this.move(isGiven ? this.source : primary)
+    this.move(isGiven || samePeer(primary, this.source) ? this.source : primary)
   }
 
   private async runIdOfPrimary(peer: Peer): Promise<string> {
