@@ -4,7 +4,7 @@ import { NotASentinel } from '../deployment/seeds.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { Refusal } from '../operation/refusal.ts'
-import { type Address, parseNamed, SENTINEL_PORT } from '../tools/connect/address.ts'
+import { type Address, type Login, parseNamed, SENTINEL_PORT } from '../tools/connect/address.ts'
 import { bareTarget, type Target } from '../tools/connect/target.ts'
 
 const NO_CLUSTER = 'a cluster cannot be a site: only a deployment with sentinels can'
@@ -35,5 +35,9 @@ export function otherTarget(text: string, own: Target): Target {
   if (addresses.some(address => 'path' in address))
     throw new Mistake(`${text} is not the directory of an appliance.`)
   const spareLogins = own.appliance?.logins ?? []
-  return { ...own, spareLogins, appliance: undefined, addresses, name, logins: { ...own.logins, url: login } }
+  // A login that these may not get must not go to the members that they name either.
+  const passed = (each: Login | undefined): Login | undefined =>
+    each?.isFor && !addresses.every(each.isFor) ? undefined : each
+  const logins = { url: login, server: passed(own.logins.server), sentinel: passed(own.logins.sentinel) }
+  return { ...own, spareLogins, appliance: undefined, addresses, name, logins }
 }

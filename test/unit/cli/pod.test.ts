@@ -4,6 +4,9 @@ import { aimHintsAt, spelled, spelledProblem } from '../../../cli/hints.ts'
 import { ports, withPorts } from '../../../cli/io/ports.ts'
 import { isInside, ownRelease } from '../../../cli/pod/release.ts'
 import { withPodRemedies } from '../../../cli/pod/remedies.ts'
+import { otherTarget } from '../../../cli/site/target.ts'
+import { type Address, addressText } from '../../../cli/tools/connect/address.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import { CONDITIONS, type Code } from '../../../shared/health/conditions.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
 
@@ -69,4 +72,12 @@ test('a command runs through kubectl, and more memory comes from helm', () => {
     '"kubectl -n prod exec db-0 -- holdfast verify" and "helm -n prod upgrade shop <chart> ' +
       '--reset-then-reuse-values --set server.resources.limits.memory=<more>"',
   )
+})
+
+test("a site outside of the release gets the pod's login for none of the members that it tells of", () => {
+  const isFor = (address: Address): boolean => addressText(address) !== 'stranger:26379'
+  const lent = { user: '', password: 'secret', isFor }
+  const own = { ...bareTarget([]), logins: { url: undefined, server: lent, sentinel: lent } }
+  expect(otherTarget('stranger:26379', own).logins).toEqual({})
+  expect(otherTarget('localhost:26379', own).logins).toEqual(own.logins)
 })
