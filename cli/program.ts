@@ -26,8 +26,7 @@ async function parse(args: readonly string[]): Promise<void> {
   aimHintsAt({ flags: [] })
   try {
     const program = holdfast()
-    const release = ownRelease()
-    if (release !== null) (await import('./pod/commands.ts')).settleInPod(program, release, args)
+    if (ownRelease() !== null) (await import('./pod/commands.ts')).settleInPod(program, args)
     await program.parseAsync(settleHelpFlag(program, args), { from: 'user' })
   } catch (error) {
     const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)

@@ -1,9 +1,11 @@
 /**
- * Generates files of the chart: its README from values.yaml, its dashboards and rules from grafana/, and the
- * directives in its schema. `npm run chart` writes them; a test checks that they are up to date.
+ * Generates files of the chart: its README and its defaults from values.yaml, its dashboards and rules from
+ * grafana/, and the directives in its schema. `npm run chart` writes them; a test checks that they are up to
+ * date.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { parse } from 'yaml'
 import { withDirectives } from './directives.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -30,6 +32,7 @@ export function built(): Map<string, string> {
     for (const name of names) files.set(`${to}/${name}`, readFileSync(join(directory, name), 'utf8'))
   }
   files.set('README.md', readme())
+  files.set('defaults.json', defaults())
   files.set('values.schema.json', withDirectives(readFileSync(join(chart, 'values.schema.json'), 'utf8')))
   return files
 }
@@ -40,6 +43,14 @@ export function copies(): string[] {
     const directory = join(chart, to)
     return existsSync(directory) ? readdirSync(directory).map(name => `${to}/${basename(name)}`) : []
   })
+}
+
+/** A template cannot read values.yaml. In the objects that Kubernetes defines, an empty key removes a field. */
+function defaults(): string {
+  const values: unknown = parse(readFileSync(join(chart, 'values.yaml'), 'utf8'))
+  const isOfKubernetes = (key: string): boolean =>
+    /^(resources|podSecurityContext|securityContext)$/.test(key)
+  return `${JSON.stringify(values, (key, value) => (isOfKubernetes(key) ? undefined : value))}\n`
 }
 
 function readme(): string {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { bareTarget, type Target } from '../tools/connect/target.ts'
 import type { TargetFlags } from '../tools/flags.ts'
-import { readSecret, readSecure, required, TLS_FILES } from './pod.ts'
+import { peerOf, readSecret, readSecure, readSentinels, required, TLS_FILES } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 5000
 
@@ -21,6 +21,14 @@ export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Ta
     timeoutMs: ANSWER_WITHIN_MS,
     patienceMs: ANSWER_WITHIN_MS,
   }
+}
+
+/** The release, by its sentinels or by any node of its cluster. */
+export function releaseTarget(env: NodeJS.ProcessEnv): Target {
+  const service = env.HOLDFAST_CLUSTER_SERVICE
+  if (service) return targetOf(env, [peerOf(service, 'HOLDFAST_CLUSTER_SERVICE')])
+  const { sentinels, primaryName } = readSentinels(env)
+  return { ...targetOf(env, sentinels), name: primaryName, sentinels: true }
 }
 
 /** The release, as an operator would name it to a tool. */

@@ -55,6 +55,12 @@ export class Api {
     )
   }
 
+  /** Rejects with 429 if a disruption budget forbids it. */
+  async evict(namespace: string, name: string): Promise<void> {
+    const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }
+    await this.ask('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, eviction)
+  }
+
   /** Reads token and certificate each time, because the kubelet renews them. */
   private async send(
     method: string,

@@ -1,8 +1,8 @@
 /**
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
- * In cluster mode the pods run `main.ts cluster-node` and `main.ts manager`. `main.ts restore` fills a new
- * release from a backup, and `main.ts take-over` ends its following of an outside server.
+ * `main.ts manager` carries out changes, and in cluster mode the servers run `main.ts cluster-node`.
+ * `main.ts restore` fills a new release from a backup, and `main.ts take-over` ends the following of a server.
  * `main.ts proxy` takes the arguments of `holdfast proxy`, and `main.ts site` those of `holdfast site`.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server
@@ -18,9 +18,10 @@ import {
   type StartNews,
 } from '../../shared/io/process/role-news.ts'
 import { hasOwnPrimary } from '../../shared/replication/sites.ts'
-import { become } from '../become.ts'
+import { become, type Program } from '../become.ts'
 import { Api } from './api.ts'
 import { awaitArrival, awaitNewName } from './arrival.ts'
+import { watchOtherProxies } from './dead-proxy.ts'
 import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
@@ -33,6 +34,8 @@ import { forgetFormerPasswords, forgetRemovedSentinels, hasState, writeFirstStat
 import { followRole } from './services.ts'
 import { awaitPairing } from './site/newcomer.ts'
 import { freeRollout } from './stalled-rollout.ts'
+import { Agent, type Part } from './state/agent.ts'
+import { inForce } from './state/in-force.ts'
 
 const FAILURES = new Map([
   ['password', 'No new password'],
@@ -40,6 +43,24 @@ const FAILURES = new Map([
   ['site', 'The command has failed'],
   ['take-over', 'The takeover has failed'],
 ])
+
+/** The commands that are the program of a pod. The others are run in one. */
+const PARTS: Readonly<Record<string, Part>> = {
+  server: 'server',
+  'cluster-node': 'server',
+  sentinel: 'sentinel',
+  proxy: 'proxy',
+  check: 'task',
+  restore: 'task',
+}
+
+/** Null without a manager, where the mounted files are all that there is. */
+let agent: Agent | null = null
+
+function run(kind: Program, args: readonly string[]): Promise<void> {
+  if (agent !== null) agent.hasStarted = true
+  return become(kind, args)
+}
 
 function log(text: string): void {
   console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
@@ -83,7 +104,7 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
   void awaitPairing(process.env, pod, log)
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
   // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
-  await become('server', ['--include', config])
+  await run('server', ['--include', config])
 }
 
 /** Sentinels that do not answer may be waiting for this pod's note. */
@@ -101,7 +122,7 @@ async function startNode(endpoints: Endpoints | null): Promise<void> {
   const pod = readOwnPod(env)
   const config = renderNode(pod, required(env, 'POD_IP'), readSecret(env, 'HOLDFAST_CLUSTER_SECRET_FILE'))
   void awaitNewName(pod.host, endpoints, foundWithinMs(env))
-  await become('server', ['--include', config])
+  await run('server', ['--include', config])
 }
 
 async function startSentinel(): Promise<void> {
@@ -119,15 +140,19 @@ async function startSentinel(): Promise<void> {
   }
   void awaitArrival(pod, 'SENTINELS', foundWithinMs(process.env), log)
   void awaitPairing(process.env, null, log)
-  await become('sentinel', [renderSentinel(pod)])
+  await run('sentinel', [renderSentinel(pod)])
 }
 
-async function startProxy(): Promise<void> {
-  await awaitPairing(process.env, null, log)
-  process.env.HOLDFAST_PASSWORD = readSecret(process.env, 'HOLDFAST_PASSWORD_FILE')
-  const { HOLDFAST_DEPLOYMENT_ID: id, HOLDFAST_ANNOUNCE_URL: url } = process.env
+async function startProxy(endpoints: Endpoints | null): Promise<void> {
+  const { env } = process
+  await awaitPairing(env, null, log)
+  env.HOLDFAST_PASSWORD = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  env.HOLDFAST_USER ??= env.HOLDFAST_SERVER_USER ?? ''
+  const id = env.HOLDFAST_DEPLOYMENT_ID
+  const url = env.HOLDFAST_ANNOUNCE_URL?.replace(/^\w+/, env.HOLDFAST_TLS_FOLDER ? 'rediss' : 'redis')
   const more = [...(id ? ['--deployment-id', id] : []), ...(url ? ['--announce-url', url] : [])]
-  return become('proxy', [...process.argv.slice(3), ...more])
+  if (agent !== null && endpoints !== null) void watchOtherProxies(env, endpoints, log)
+  return run('proxy', [...process.argv.slice(3), ...more, ...(agent?.transportArgs() ?? [])])
 }
 
 /** Null for a pod that has no access to the API. */
@@ -152,7 +177,7 @@ function endOnSignals(role: string): void {
 }
 
 /** Before a pod of a StatefulSet or a Deployment talks to any other. */
-async function prepare(role: string, env: NodeJS.ProcessEnv): Promise<void> {
+function prepare(role: string, env: NodeJS.ProcessEnv): void {
   endOnSignals(role)
   const home = /\.([^.]+)\.svc\./.exec(env.HOLDFAST_DOMAIN ?? env.HOLDFAST_ANNOUNCE_URL ?? '')?.[1]
   if (home !== undefined && home !== (env.POD_NAMESPACE ?? home)) {
@@ -163,21 +188,28 @@ async function prepare(role: string, env: NodeJS.ProcessEnv): Promise<void> {
   }
   for (const name of env.HOLDFAST_STATEFUL_SETS?.split(',') ?? [])
     void freeRollout(new Api(env), required(env, 'POD_NAMESPACE'), name, log)
-  if (role === 'proxy' || role === 'manager') return
+}
+
+async function prepareVolume(env: NodeJS.ProcessEnv): Promise<void> {
   const pod = readOwnPod(env)
   const former = formerOwner(pod)
   if (former !== undefined) await (await import('./adoption.ts')).adoptVolume(env, pod, former, log)
 }
 
-async function run(role = ''): Promise<void> {
+async function main(role = ''): Promise<void> {
   const endpoints = followEndpoints(process.env)
-  if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role))
-    await prepare(role, process.env)
+  if (['server', 'sentinel', 'proxy', 'cluster-node', 'manager'].includes(role)) prepare(role, process.env)
+  const part = PARTS[role]
+  if (part !== undefined && process.env.HOLDFAST_STATE) {
+    agent = new Agent(process.env, part, log)
+    await agent.begin()
+  } else inForce(process.env)
+  if (part === 'server' || part === 'sentinel') await prepareVolume(process.env)
   if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()
-  else if (role === 'proxy') await startProxy()
+  else if (role === 'proxy') await startProxy(endpoints)
   else if (role === 'cluster-node') await startNode(endpoints)
-  else if (role === 'manager') await (await import('./cluster/manager.ts')).manage(process.env, log)
+  else if (role === 'manager') await (await import('./manager/manager.ts')).manage(process.env, log)
   else if (role === 'check')
     process.exitCode = (await (await import('./check.ts')).check(process.env, log)) ? 0 : 1
   else if (role === 'primary-last')
@@ -198,7 +230,7 @@ async function run(role = ''): Promise<void> {
   }
 }
 
-run(process.argv[2]).catch((error: Error) => {
+main(process.argv[2]).catch((error: Error) => {
   log(`${FAILURES.get(process.argv[2] ?? '') ?? 'This pod cannot start'}: ${error.message}`)
   process.exitCode = 1
 })

@@ -44,6 +44,8 @@ export interface OwnPod extends Credentials {
   readonly configPath: string
   /** Mount point of the volume. */
   readonly dataDirectory: string
+  /** During a rotation, all that it must take, the oldest first. */
+  readonly passwords?: readonly string[]
   /** Directory of `TLS_FILES`; '' without TLS. */
   readonly tlsDirectory: string
   /** The token of the control plane; '' for none. */
@@ -83,6 +85,7 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
     bind: required(env, 'HOLDFAST_BIND'),
     configPath: required(env, 'HOLDFAST_CONFIG'),
     dataDirectory: required(env, 'HOLDFAST_DATA'),
+    passwords: JSON.parse(readSecret(env, 'HOLDFAST_PASSWORDS_FILE') || '[]'),
     tlsDirectory: env.HOLDFAST_TLS_FOLDER ?? '',
     controlToken: readSecret(env, 'HOLDFAST_CONTROL_TOKEN_FILE'),
     webhook: trim(env.HOLDFAST_WEBHOOK ?? ''),

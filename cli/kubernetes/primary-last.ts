@@ -14,6 +14,7 @@ import { until } from '../operation/patience.ts'
 import { ANSWER_MS, contact } from './contact.ts'
 import { askMajority, primaryAbroad, samePeer } from './find-primary.ts'
 import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'
+import { putInForce, stateAt } from './state/in-force.ts'
 
 /** A network policy may admit a new pod only after some seconds. */
 const REACHED_WITHIN_MS = 5000
@@ -24,6 +25,8 @@ const MOVED_WITHIN_MS = 10_000
 export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
   try {
     if (keepsServers(env)) return 'The servers are not replaced, so the primary stays where it is'
+    const state = stateAt(env.HOLDFAST_STATE_FILE ?? '')
+    if (state !== null) putInForce(env, state)
     const set = readSentinels(env)
     if (await primaryAbroad(set)) return 'This site is not the active one, so it has no primary to move'
     const last = peerOf(required(env, 'HOLDFAST_LAST_SERVER'), 'HOLDFAST_LAST_SERVER')

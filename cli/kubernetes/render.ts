@@ -48,7 +48,8 @@ function writeServer(pod: OwnPod, last: readonly string[]): string {
   if (pod.deploymentId)
     lines.push(line('deployment-id', pod.deploymentId), line('deployment-domain', serviceOf(pod.host)))
   if (pod.password !== '') {
-    lines.push(line('requirepass', pod.password), line('masterauth', pod.password))
+    // Another `requirepass` would count as an edit, and end the old password on all servers.
+    lines.push(line('requirepass', pod.passwords?.[0] ?? pod.password), line('masterauth', pod.password))
   }
   for (const [name, path] of Object.entries(pod.backupFiles ?? {}))
     if (path !== '') lines.push(line(name, path))
@@ -76,9 +77,10 @@ export function renderSentinel(pod: Pod): string {
 
 /**
  * The token of the control plane, which exposes keys and clients and can start a failover; certificates;
- * the webhook; additional users.
+ * the webhook; the passwords of a rotation; additional users.
  */
-function access({ controlToken, tlsDirectory, users, webhook }: OwnPod): string[] {
+function access(pod: OwnPod): string[] {
+  const { controlToken, passwords = [], tlsDirectory, users, webhook } = pod
   const file = (directive: string, name: string) => line(directive, join(tlsDirectory, name))
   const { ca, cert, key } = TLS_FILES
   return [
@@ -87,18 +89,23 @@ function access({ controlToken, tlsDirectory, users, webhook }: OwnPod): string[
       ? []
       : [file('tls-ca-cert-file', ca), file('tls-cert-file', cert), file('tls-key-file', key)]),
     ...(webhook ? [line('journal-webhook', webhook)] : []),
+    ...(passwords.length > 1 ? [`user default on ${hashesOf(pod)} ~* &* +@all`] : []),
     ...users.map(fromUtf8),
   ]
 }
 
-/** Under `sharedConfig: prepare` the ConfigMap declares the nodes' user, and a user has only one line. */
-function withNodePassword(mounted: string, password: string): string {
-  if (password === '') return mounted
-  return mounted.replace(new RegExp(`^user ${NODE_USER} on`, 'm'), `$& #${hashOf(Buffer.from(password))}`)
+function hashesOf({ password, passwords = [] }: OwnPod): string {
+  return [...new Set([...passwords, password])].map(each => `#${hashOf(Buffer.from(each))}`).join(' ')
+}
+
+/** The mounted configuration may declare the nodes' user, and a user has only one line. */
+function withNodePassword(mounted: string, pod: OwnPod): string {
+  if (pod.password === '') return mounted
+  return mounted.replace(new RegExp(`^user ${NODE_USER} on`, 'm'), `$& ${hashesOf(pod)}`)
 }
 
 function write(pod: OwnPod, name: string, lines: readonly string[], mode: number): string {
-  const mounted = withNodePassword(readEdited(pod.configPath), pod.password)
+  const mounted = withNodePassword(readEdited(pod.configPath), pod)
   const path = join(pod.dataDirectory, name)
   const note = `# Made at each start of ${pod.name}; changes belong into the chart's values.`
   const place = [`bind ${pod.bind}`, `control-bind ${pod.bind}`, line('dir', pod.dataDirectory)]

@@ -74,7 +74,7 @@ function withPresentSentinels(pod: Pod, line: string): string {
  * there.
  */
 export function forgetFormerPasswords(pod: Pod): void {
-  if (pod.password === '') return
+  if (pod.password === '' || (pod.passwords ?? []).length > 1) return
   const own = `#${hashOf(Buffer.from(pod.password))}`
   const lines = readState(pod)
   const at = lines.findIndex(line => line.startsWith('user default '))

@@ -7,18 +7,21 @@ import type { Command } from 'commander'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { ports, shell } from '../io/ports.ts'
 import { targetFlagsOf } from '../kubernetes/access.ts'
+import { inForce } from '../kubernetes/state/in-force.ts'
 import { Mistake } from '../mistake.ts'
 import type { Loan } from '../tools/flags.ts'
 import { print } from '../tools/output.ts'
 import { run, tool } from '../tools/subcommand.ts'
 import { chartWay, hostIn } from './chart-ways.ts'
-import { headlessServices, isInside, podNamed, type Release } from './release.ts'
+import { headlessServices, isInside, ownRelease, podNamed, type Release } from './release.ts'
 
 const LOOK_UP_MS = 2000
 /** Those whose last argument is the cluster. */
 const OF_THE_CLUSTER = ['check', 'fix', 'rebalance', 'quorum-writes']
 
-export function settleInPod(program: Command, release: Release, args: readonly string[]): void {
+export function settleInPod(program: Command, args: readonly string[]): void {
+  inForce(shell().env)
+  const release = ownRelease()!
   const cluster = program.commands.find(each => each.name() === 'cluster')!
   for (const verb of cluster.commands.filter(each => OF_THE_CLUSTER.includes(each.name())))
     verb.registeredArguments.at(-1)!.argOptional()

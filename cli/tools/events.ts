@@ -4,17 +4,16 @@ import { actorText, type JournalEntry, withSteps } from '../../shared/journal/en
 import { Journal, readListing } from '../../shared/journal/journal.ts'
 import { readTime } from '../backups/times.ts'
 import { Connections } from '../deployment/connections.ts'
-import { processesOf, type Server, serversOf, shardsOf } from '../deployment/model.ts'
+import { type Server, serversOf } from '../deployment/model.ts'
 import { survey } from '../deployment/survey.ts'
 import { commandLine } from '../hints.ts'
 import { sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { until } from '../operation/patience.ts'
-import type { Questioner } from './connect/questioner.ts'
-import { Declined } from './connect/questioner.ts'
 import { readTarget } from './connect/target.ts'
-import { attempt, sentence } from './failure.ts'
+import { attempt } from './failure.ts'
 import type { TargetFlags } from './flags.ts'
+import { addCopies, type Copy } from './journal-copies.ts'
 import { print, printJson, warn } from './output.ts'
 
 interface EventsFlags extends TargetFlags {
@@ -28,49 +27,6 @@ interface EventsFlags extends TargetFlags {
 const POLL_MS = 500
 /** The members are looked up again after so many polls. */
 const POLLS_PER_SEARCH = 60
-
-/** One process's copy. */
-class Copy {
-  failure: Mistake | null = null
-  private readonly open: () => Promise<Questioner>
-  private readonly command: readonly string[]
-  private session: Questioner | null = null
-  private digest = ''
-  private isReading = false
-
-  constructor(open: () => Promise<Questioner>, command: readonly string[]) {
-    this.open = open
-    this.command = command
-  }
-
-  async readInto(journal: Journal): Promise<void> {
-    if (this.isReading) return
-    this.isReading = true
-    const news = await attempt(this.news())
-    this.isReading = false
-    this.failure = news instanceof Mistake ? news : null
-    if (!(news instanceof Mistake)) journal.merge(news)
-  }
-
-  private async news(): Promise<readonly unknown[]> {
-    if (!this.session?.isOpen) this.session = await this.open()
-    // Each refusal is an error in its statistics, so it is asked again only on a new connection.
-    else if (this.failure !== null && !/BUSY|MASTERDOWN|TRYAGAIN/.test(this.failure.message))
-      throw this.failure
-    const { where } = this.session
-    const reply = await this.session.request<string | null>([...this.command, this.digest])
-    if (reply === null) return []
-    if (reply instanceof Declined) {
-      if (/^ERR unknown/i.test(reply.text))
-        throw new Mistake(`${where} has no journal: it is no Holdfast 0.5 or later.`)
-      throw new Mistake(sentence(`${where}: ${reply.text.replace(/^ERR /, '')}`))
-    }
-    const listing = readListing(reply)
-    if (listing === null) throw new Mistake(`${where} has sent something that is no journal.`)
-    this.digest = listing.digest ?? ''
-    return listing.entries ?? []
-  }
-}
 
 export async function events(argument: string | undefined, flags: EventsFlags): Promise<void> {
   const sinceMs = flags.since === undefined ? 0 : readTime(flags.since)
@@ -117,13 +73,7 @@ export async function events(argument: string | undefined, flags: EventsFlags): 
 /** Adds those that are new, and returns the servers. */
 async function findCopies(connections: Connections, copies: Map<string, Copy>): Promise<readonly Server[]> {
   const deployment = await survey(connections)
-  const name = shardsOf(deployment)[0]?.name
-  for (const member of processesOf(deployment)) {
-    const add = (...command: string[]): Copy =>
-      copies.getOrInsert(member.where, new Copy(() => connections.session(member), command))
-    if (member.kind === 'server') add('DEPLOYMENT', 'EVENTS')
-    else if (member.kind === 'sentinel' && name) add('SENTINEL', 'EVENTS', name)
-  }
+  addCopies(connections, deployment, copies)
   return serversOf(deployment)
 }
 

@@ -38,12 +38,14 @@ image:
 auth:
   # -- Whether a password is needed, by servers and sentinels alike.
   enabled: true
-  # -- The password. Empty: one is made at the first installation. Upgrades never change it; see "A new password".
+  # -- The password. Empty: one is made at the first installation. Another one starts [a rotation](#a-new-password).
   password: ""
   # -- A Secret of yours that has the password; the chart makes none then.
   existingSecret: ""
   # -- The key in that Secret, and in the one that the chart makes.
   secretKey: password
+  # -- How long the old password stays valid after the Secret has got a new one, seconds.
+  oldPasswordSeconds: 3600
   # -- The token for what the control ports show and do: metrics, API, topology page. Empty: one is made at the first
   # installation.
   controlToken: ""
@@ -210,6 +212,8 @@ sentinel:
   parallelSyncs: 1
   # -- As for servers: the others must have found an updated sentinel at its new address before the next one is updated.
   minReadySeconds: 35
+  # -- Whether clients that cannot log in to sentinels, such as Harbor, may ask them for the primary. They can do nothing else.
+  anonymousDiscovery: false
   # -- Further directives of sentinel.conf, by name.
   config: {}
   # -- Processor and memory of each sentinel.
@@ -417,6 +421,8 @@ networkPolicy:
   monitoring: []
   # -- Ports of the Kubernetes API, which the pods use, as it listens on them.
   apiPorts: [443, 6443, 8443, 16443]
+  # -- Ports on which the receiver of `events.webhookSecret` may listen. Helm adds that of the URL; Argo CD cannot read it.
+  webhookPorts: [80, 443, 8080, 9093]
   # -- Further rules for what comes in.
   extraIngress: []
   # -- Further rules for what goes out: to a service mesh's control plane, to a Redis outside that `MIGRATE` feeds.
@@ -491,10 +497,14 @@ backup:
     at: latest
 
 follow:
-  # -- A Redis or Valkey primary that a new release [follows until it takes over](#from-another-chart). No effect on a release that has had a primary of its own.
+  # -- A Redis or Valkey primary, or its sentinels, that a new release [follows until it takes over](#from-another-chart). No effect on a release that has had a primary of its own.
   host: ""
   # -- Its port.
   port: 6379
+  # -- The primary's name, if `follow.host` names sentinels that watch several.
+  primaryName: ""
+  # -- The key of those sentinels' password in `follow.existingSecret`, if it is not the server's.
+  sentinelSecretKey: ""
   # -- A user there who may replicate, and run `INFO`, `CONFIG` and `CLIENT`. Empty: `default`.
   user: ""
   # -- A Secret with that user's password.

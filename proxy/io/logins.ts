@@ -26,11 +26,15 @@ export function watchLogins(store: ConfigStore): () => Logins {
   }
   // They are needed only to find the cluster at the start.
   const nodes = hasShards(store) && path !== '' ? configFiles.glob(path).flatMap(nodesIn) : []
-  const read = (): Logins => (hasShards(store) ? { ...readFile(latestOf(path)), nodes } : readFile(path))
-  let logins: Logins = path === '' ? givenLogins(store) : read()
+  const read = (): Logins => {
+    // The program of a pod changes the environment during a rotation.
+    if (path === '') return givenLogins(store)
+    return hasShards(store) ? { ...readFile(latestOf(path)), nodes } : readFile(path)
+  }
+  let logins = read()
   let readAt = performance.now()
   return () => {
-    if (path === '' || performance.now() - readAt < FRESH_MS) return logins
+    if (performance.now() - readAt < FRESH_MS) return logins
     readAt = performance.now()
     try {
       logins = read()

@@ -10,6 +10,7 @@ import type { CommandContext } from '../command/context.ts'
 import type { CommandTable } from '../command/table.ts'
 import type { ConfigStore } from '../config/store.ts'
 import { readBindAddress } from '../io/net/bind-address.ts'
+import { currentToken } from '../io/process/token-news.ts'
 
 export interface Access {
   /** control-token; '' when it is not set. */
@@ -34,7 +35,7 @@ export function accessBy(
   const bound = () =>
     [...store.list('control-bind'), ...store.list('bind')].map(text => readBindAddress(text).host)
   return {
-    token: () => store.text('control-token'),
+    token: () => currentToken(store.text('control-token')),
     anonymousReads: () => store.bool('control-anonymous-reads'),
     hosts: () => [...store.list('control-hosts'), ...bound(), announced()],
     users: host.users,

@@ -59,7 +59,12 @@ async function connect(release: Release, by: 'service' | 'sentinels'): Promise<C
 
 /** Unlike ioredis, it tells why a connection has failed. */
 async function visit({ password, tls }: Release, host: string): Promise<Connection> {
-  const talk = await Conversation.open({ host, port: 6379 }, TIMEOUT_MS, ['', password], tls)
+  const talk = await Conversation.open(
+    { host, port: 6379 },
+    TIMEOUT_MS,
+    ['', password],
+    tls && { ...tls, servername: host },
+  )
   const add = async (key: string, member: string) => {
     const answer = await talk.ask('SADD', key, member)
     if (answer instanceof Error) throw answer
@@ -87,7 +92,7 @@ export class Applications {
   async install(): Promise<void> {
     const { release } = this
     await release.install()
-    await release.helm('test')
+    if (release.route === 'helm') await release.helm('test')
     await release.settled()
     this.rows.install = { 'ready after start': readyAfterStart(await release.pods()) }
     await this.start()
@@ -102,6 +107,11 @@ export class Applications {
           new Journal('anew', () => visit(release, release.service('primary')), false),
           new Journal('sentinels', () => connect(release, 'sentinels')),
         ]
+    const { hostname } = new URL(release.url)
+    if (hostname === release.service('proxy')) {
+      this.journals.push(new Journal('URL', () => visit(release, hostname)))
+      this.journals.push(new Journal('URL anew', () => visit(release, hostname), false))
+    }
     await this.writeMore()
   }
 

@@ -46,9 +46,7 @@ test('a new installation over the volumes has the data and both modes', async ()
 })
 
 test('status knows that all pods of that installation are on one node', async () => {
-  const status = 'HOLDFAST_PASSWORD=$(cat "$HOLDFAST_PASSWORD_FILE") holdfast status 26379'
-  const failure = () =>
-    release.kubectl(['exec', 'holdfast-sentinel-0', '--', 'sh', '-c', status]).then(() => '', String)
+  const failure = () => release.kubectl('exec holdfast-sentinel-0 -- holdfast status').then(() => '', String)
   // DNS may still remember that a pod had no address between the installations.
   const report = await until('DNS knows all pods', failure, text => !text.includes('cannot be resolved'))
   expect(report).toMatch(/what can fail now: no host.*warning: All servers run on one host, node-1/s)

@@ -17,11 +17,12 @@ describe.each([
   const release = useRelease(`wrong-${name}`, wrong)
 
   test('heals', async () => {
-    await release.install()
+    await release.apply('install')
     const pods = () => release.kubectl('get pods -o json')
     await until('the mistake shows', pods, text => text.includes(sign))
     release.values = right
-    await release.upgrade()
+    await release.apply('upgrade')
+    await release.readBinding()
     expect(await release.modes()).toMatchObject(modes)
     await release.helm('test')
   })

@@ -18,6 +18,8 @@ export class Release {
   readonly namespace: string
   values: Values
   version: keyof typeof CHARTS = 'current'
+  /** `manifests` is `helm template | kubectl apply`. */
+  route: 'helm' | 'manifests' = 'helm'
   password = ''
   /** With the password, from the binding Secret. */
   url = ''
@@ -62,16 +64,56 @@ export class Release {
   }
 
   async readBinding(): Promise<void> {
-    const { data } = await get(`/api/v1/namespaces/${this.namespace}/secrets/holdfast-binding`)
-    this.password = atob(data.password)
-    this.url = atob(data.uri)
-    if (!data.caData) return
+    const data = await until(
+      'the binding is filled',
+      () => this.secret('holdfast-binding'),
+      ({ host }) => host,
+    )
+    // Manifests of the last release name the password's Secret instead.
+    const password = data.password ?? (await this.secret(data.passwordSecret!)).password!
     const name = this.values['tls.existingSecret']
-    const own = name && (await get(`/api/v1/namespaces/${this.namespace}/secrets/${name}`)).data
-    this.tls = {
-      ca: atob(data.caData),
-      ...(own && { cert: atob(own['tls.crt']), key: atob(own['tls.key']) }),
-    }
+    const own = name && (await this.secret(String(name)))
+    this.password = password
+    this.url = data.uri ?? `redis://default:${password}@${data.host}:${data.port}`
+    this.tls = data.caData
+      ? { ca: data.caData, ...(own && { cert: own['tls.crt'], key: own['tls.key'] }) }
+      : null
+  }
+
+  async secret(name: string): Promise<Record<string, string | undefined>> {
+    const { data = {} } = await get(`/api/v1/namespaces/${this.namespace}/secrets/${name}`)
+    return Object.fromEntries(Object.entries<string>(data).map(([key, text]) => [key, atob(text)]))
+  }
+
+  patchSecret(name: string, stringData: Record<string, string>): Promise<string> {
+    return this.kubectl(['patch', 'secret', name, '-p', JSON.stringify({ stringData })])
+  }
+
+  /** The messages of the release's own events. */
+  async events(): Promise<string> {
+    const { items } = await get(`/api/v1/namespaces/${this.namespace}/events`)
+    return items
+      .filter(({ source }) => source?.component === 'holdfast')
+      .map(({ type, reason, message }) => `${type} ${reason}: ${message}`)
+      .join('\n')
+  }
+
+  untilEvent(pattern: RegExp): Promise<string> {
+    return until(
+      `an event says ${pattern}`,
+      () => this.events(),
+      text => pattern.test(text),
+    )
+  }
+
+  manifests(): Promise<string> {
+    const values = valueArgs({ ...this.values, 'image.tag': this.version })
+    return this.helm(
+      'template',
+      CHARTS[this.version],
+      ...values,
+      ...(this.version === 'released' ? ['--no-hooks'] : []),
+    )
   }
 
   async upgrade(changed: Values = {}, ...flags: string[]): Promise<void> {
@@ -80,7 +122,12 @@ export class Release {
     await this.settled()
   }
 
-  private apply(verb: string, ...flags: string[]): Promise<string> {
+  /** Does not wait for the pods. */
+  async apply(verb: string, ...flags: string[]): Promise<string> {
+    if (this.route === 'manifests') {
+      const prune = `--prune -l app.kubernetes.io/instance=holdfast --prune-allowlist apps/v1/Deployment`
+      return this.kubectl(`apply ${prune} -f -`, await this.manifests())
+    }
     const values = valueArgs({ ...this.values, 'image.tag': this.version })
     return this.helm(verb, CHARTS[this.version], ...values, ...flags, '--timeout=10m')
   }
@@ -194,9 +241,9 @@ export class Release {
     const infos = await Promise.all(servers.map(async pod => parseInfo(await this.ask(pod, 'INFO'))))
     const size = Number(this.values['server.replicas'] ?? 3)
     const members = size + (await this.pods('sentinel')).length
-    const name = this.isCluster ? 'holdfast-node' : 'holdfast-server'
-    const { data } = await get(`/api/v1/namespaces/${this.namespace}/configmaps/${name}`)
-    const hasQuorumWrites = /^quorum-writes /m.test(data['server.conf'])
+    const modes = await Promise.all(servers.map(pod => this.ask(pod, 'CONFIG GET quorum-writes')))
+    if (new Set(modes).size > 1) throw new Error(`the servers have ${modes.join(' and ')}`)
+    const hasQuorumWrites = modes[0] !== 'quorum-writes,no'
     const isStandby = infos.every(info => info.site_role === 'standby')
     const isRecorded = (info: Record<string, string>): boolean =>
       info.deployment_state === (isStandby ? 'recorded' : 'confirmed') &&
@@ -249,8 +296,8 @@ export class Release {
  * A release for the tests of a file or a `describe`. Each goes on from the state that the last one has left,
  * so after a failure the logs are printed and the others fail too. KEEP=yes leaves it installed.
  */
-export function useRelease(name: string, values: Values): Release {
-  const release = new Release(name, values)
+export function useRelease(name: string, values: Values, route: Release['route'] = 'helm'): Release {
+  const release = Object.assign(new Release(name, values), { route })
   const { namespace } = release
   let isBroken = false
   beforeAll(async () => {
@@ -263,7 +310,7 @@ export function useRelease(name: string, values: Values): Release {
   afterEach(async ({ task }) => {
     if (task.result?.state !== 'fail' || isBroken) return
     isBroken = true
-    console.log(await release.kubectl('get pods -o wide --show-labels'))
+    console.log(await release.kubectl('get pods -o wide --show-labels'), await release.events())
     for (const [pod, log] of await release.logs(30)) console.log(`--- ${pod}\n${log}`)
   })
   afterAll(async () => {

@@ -36,7 +36,7 @@ test('helm test passes right after helm install, and no pod has complained', asy
   ).toEqual([])
 })
 
-test('a pod may read endpoints; only a server may also label and replace pods, and mark the founding', async () => {
+test('a pod may read endpoints and the state; only a server may also label and replace pods, and mark the founding', async () => {
   const rightsOf = async (account: string) => {
     const table = await release.kubectl(
       `auth can-i --list --as=system:serviceaccount:${namespace}:${account}`,
@@ -49,11 +49,12 @@ test('a pod may read endpoints; only a server may also label and replace pods, a
       .sort()
   }
   const reads = 'endpointslices.discovery.k8s.io: list,watch'
-  expect(await rightsOf('holdfast-sentinel')).toEqual([reads])
+  expect(await rightsOf('holdfast-sentinel')).toEqual([reads, 'secrets: list,watch'])
   expect(await rightsOf('holdfast')).toEqual([
     'configmaps: list,patch,watch',
     reads,
     'pods: delete,get,patch',
+    'secrets: list,patch,watch',
     'statefulsets.apps: get',
   ])
 })

@@ -4,11 +4,12 @@
  */
 import { expect, test } from 'vitest'
 import { Applications } from './applications.ts'
-import { kill } from './kubernetes.ts'
+import { kill, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 const release = useRelease('settings', {
   'auth.usersSecret': 'users',
+  'auth.oldPasswordSeconds': 0,
   'server.quorumWrites': 'no',
   'proxy.enabled': false,
   'server.sharedConfig': 'no',
@@ -26,8 +27,10 @@ test('the users of a Secret exist on servers and sentinels', async () => {
   const user = 'user shop on >sesame +ping'
   await release.createSecret('users', { 'server.acl': user, 'sentinel.acl': user })
   await applications.install()
-  expect(await askAll('PING', undefined, ['shop', 'sesame'])).toEqual(['PONG'])
-  expect(await askAll('PING', undefined, ['shop', 'other'])).toEqual([expect.stringContaining('WRONGPASS')])
+  for (const component of ['server', 'sentinel']) {
+    expect(await askAll('PING', component, ['shop', 'sesame'])).toEqual(['PONG'])
+    expect(await askAll('PING', component, ['shop', 'other'])).toEqual([expect.stringContaining('WRONGPASS')])
+  }
 })
 
 test('the primary is killed', async () => {
@@ -38,7 +41,7 @@ test('the primary is killed', async () => {
 })
 
 test('quorum writes are switched on; pod 0 is replaced last, and hands over', async () => {
-  const changed = { 'server.quorumWrites': 'receipt', 'server.sharedConfig': 'prepare' }
+  const changed = { 'server.quorumWrites': 'receipt' }
   await applications.through('quorum writes on', 'planned', () => release.upgrade(changed))
   expect((await primary()).name).not.toBe('holdfast-0')
   const mode = await release.kubectl('exec holdfast-0 -- stat -c %a /data/holdfast.conf')
@@ -47,9 +50,11 @@ test('quorum writes are switched on; pod 0 is replaced last, and hands over', as
 })
 
 test('shared settings outlast the pods, until the values change; quorum writes are switched off', async () => {
-  await applications.through('shared settings on', 'planned', () =>
-    release.upgrade({ 'server.sharedConfig': 'yes' }),
-  )
+  await applications.through('shared settings on', 'planned', async () => {
+    await release.upgrade({ 'server.sharedConfig': 'yes' })
+    await release.untilEvent(/restart with sharedConfig yes/)
+    await release.untilEvent(/(is replaced.*){12}/s)
+  })
   expect(await release.ask(await primary(), 'CONFIG SET maxmemory 100mb timeout 500')).toBe('OK')
   const changed = { 'server.maxmemory': '120mb', 'server.quorumWrites': 'no' }
   await applications.through('quorum writes off', 'planned', () => release.upgrade(changed))
@@ -57,7 +62,7 @@ test('shared settings outlast the pods, until the values change; quorum writes a
   expect(await askAll('CONFIG GET timeout', 'server')).toEqual(['timeout,500'])
 })
 
-test("a new password, by the README's steps", async () => {
+test('a new password that was first given to the pods, as without a manager', async () => {
   const [old, password] = [release.password, 'an "other" one']
   await applications.through('new password', 'planned', async () => {
     await release.kubectl(
@@ -65,18 +70,8 @@ test("a new password, by the README's steps", async () => {
       `${password}\n`,
     )
     release.password = password
-    await release.kubectl([
-      'patch',
-      'secret',
-      'holdfast-auth',
-      '-p',
-      JSON.stringify({ stringData: { password } }),
-    ])
-    await release.upgrade()
-    for (const set of ['holdfast-sentinel', 'holdfast']) {
-      await release.kubectl(`rollout restart statefulset/${set}`)
-      await release.settled()
-    }
+    await release.patchSecret('holdfast-auth', { password })
+    await release.untilEvent(/old password is no longer valid/)
   })
   for (const component of ['server', 'sentinel'])
     expect(await askAll('PING', component, ['', old]), component).toEqual([
@@ -84,9 +79,20 @@ test("a new password, by the README's steps", async () => {
     ])
 })
 
+test('a changed Secret of users reaches all pods', async () => {
+  const user = 'user shop on >other +ping'
+  await applications.through('other users', 'planned', async () => {
+    await release.patchSecret('users', { 'server.acl': user, 'sentinel.acl': user })
+    await release.untilEvent(/The Secret users has changed/)
+    await release.untilEvent(/(is replaced.*){18}/s)
+  })
+  for (const component of ['server', 'sentinel'])
+    expect(await askAll('PING', component, ['shop', 'other'])).toEqual(['PONG'])
+})
+
 test('all sentinels lose their volumes while no server runs: the last primary stays', async () => {
-  const { name } = await primary()
-  expect(name).not.toBe('holdfast-0')
+  if ((await primary()).name === 'holdfast-0') await release.kubectl('exec holdfast-0 -- holdfast failover')
+  const { name } = await until('another pod is the primary', primary, pod => pod.name !== 'holdfast-0')
   await applications.through('sentinels lose their volumes', 'nothing lost', async () => {
     await release.kubectl('scale statefulset holdfast-sentinel --replicas=0')
     await release.kubectl('wait --for=delete pod,pvc -l app.kubernetes.io/component=sentinel --timeout=4m')

@@ -1,46 +1,82 @@
-/* From the chart and the image of the last release to these, while applications write. */
+/* From the chart and the image of the last release to these and back, by each route, while applications write. */
 import { describe, expect, test } from 'vitest'
 import { Applications } from './applications.ts'
 import { countDuring } from './counter.ts'
 import { useRelease } from './release.ts'
 
 const plain = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
+const quick = { 'server.minReadySeconds': 5, 'sentinel.minReadySeconds': 5 }
+/** Its maxmemory leaves room for the proxies, which a rendering without the cluster cannot know. */
+const small = { ...quick, 'server.resources.limits.memory': '512Mi' }
 
-// The upgrade does not repeat the values in the third column.
+// The upgrade does not repeat the values in the column `once`. Proxies that the URL does not lead to are idle.
 describe.each([
-  ['defaults', {}, {}, { quorumWrites: 'receipt', proxies: 2 }],
-  ['asynchronous', {}, plain, { quorumWrites: 'no', proxies: 0 }],
-  ['cluster', { 'cluster.enabled': true }, {}, { quorumWrites: 'receipt', proxies: 0 }],
-])('%s', (name, values, once, modes) => {
-  const release = useRelease(`upgrade-${name}`, { ...values, ...once })
+  ['defaults', 'helm', 'helm', {}, {}, 'receipt', 'proxy', 2],
+  ['asynchronous', 'helm', 'helm', quick, plain, 'no', 'primary', 0],
+  [
+    'cluster',
+    'helm',
+    'helm',
+    { 'cluster.enabled': true },
+    { 'proxy.enabled': false },
+    'receipt',
+    'cluster',
+    0,
+  ],
+  ['moved', 'helm', 'manifests', small, {}, 'receipt', 'proxy', 2],
+  ['cache', 'helm', 'manifests', { ...quick, cache: true }, {}, 'no', 'proxy', 2],
+  ['rendered', 'manifests', 'manifests', quick, {}, 'no', 'primary', 2],
+] as const)('%s, from %s to %s', (name, from, to, values, once, quorumWrites, service, proxies) => {
+  const release = useRelease(`upgrade-${name}`, { ...values, ...once }, from)
   const applications = new Applications(release)
   const pods = async () => (await release.pods()).map(({ uid }) => uid)
+  const kept = async () => {
+    await release.readBinding()
+    const servers = await release.pods('server')
+    const config = (pod: (typeof servers)[number]) =>
+      Promise.all(
+        ['maxmemory', 'shared-config', 'masteruser'].map(each => release.ask(pod, `CONFIG GET ${each}`)),
+      )
+    return [release.url, await Promise.all(servers.map(config))]
+  }
 
   async function through(what: string, change: () => Promise<unknown>): Promise<void> {
+    const before = await kept()
     const scenario = () => applications.through(what, 'planned', change)
-    if (modes.proxies === 0) await scenario()
-    else expect((await countDuring(release, what, scenario)).wrong).toEqual([])
-    expect(await release.modes()).toEqual(modes)
+    if (service === 'proxy') expect((await countDuring(release, what, scenario)).wrong).toEqual([])
+    else await scenario()
+    expect([(await release.modes()).quorumWrites, await kept()]).toEqual([quorumWrites, before])
+    expect(new URL(release.url).hostname).toBe(release.service(service))
   }
 
   test('every pod is replaced, and no write is lost', async () => {
     release.version = 'released'
+    // A Secret that was applied loses its keys when the chart's, which has none, is applied over it.
+    const data = { password: btoa('by-hand'), 'control-token': btoa('token') }
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'holdfast-auth' }, data }
+    if (from === 'manifests') await release.kubectl('apply -f -', JSON.stringify(secret))
     await release.install()
     await release.settled()
     await applications.start()
     const before = await pods()
-    release.version = 'current'
-    release.values = values
+    Object.assign(release, { version: 'current', route: to, values })
     await through('upgrade', () => release.upgrade())
     expect((await pods()).filter(uid => before.includes(uid))).toEqual([])
-    await release.helm('test')
+    expect((await release.modes()).proxies).toBe(proxies)
+    if (to === 'helm') await release.helm('test')
   })
 
   test('a second upgrade replaces no pod', async () => {
     const before = await pods()
-    await release.upgrade()
+    await through('second upgrade', async () => {
+      const output = await release.apply('upgrade')
+      if (to === 'manifests') expect(output).not.toMatch(/created|pruned/)
+      await release.readBinding()
+    })
     expect(await pods()).toEqual(before)
   })
+
+  if (from !== to) return
 
   if (release.isCluster)
     test('it gets a URL when it asks, which holds through a failover', async () => {
@@ -51,10 +87,12 @@ describe.each([
       const met = await countDuring(release, '{b}asked', () => release.kubectl(`delete pod ${name}`))
       expect(met).toEqual({ wrong: [], closed: 0 })
       await release.helm('test')
+      await release.helm('rollback')
+      await release.settled()
     })
 
-  test('it rolls back', async () => {
+  test('it goes back', async () => {
     release.version = 'released'
-    await through('rollback', () => release.helm('rollback', '1'))
+    await through('rollback', () => (to === 'helm' ? release.helm('rollback', '1') : release.upgrade()))
   })
 })

@@ -59,8 +59,13 @@ export class StatefulSets {
     }
   }
 
+  /**
+   * The subresource takes annotations but no pod template, with which any Secret could be mounted. Roles of
+   * the user's may allow only the whole object.
+   */
   async keep({ name }: ShardSet): Promise<void> {
-    await this.ask('PATCH', `/${name}`, { metadata: { annotations: KEPT } })
+    const patch = { metadata: { annotations: KEPT } }
+    await this.ask('PATCH', `/${name}/status`, patch).catch(() => this.ask('PATCH', `/${name}`, patch))
   }
 
   /** Fails if the shard has been made anew since it was read. */

@@ -7,11 +7,11 @@
 {{- if not $isMounted }}{{ include "holdfast.refuse" (printf "backup.to: %s is in none of server.extraVolumeMounts; a directory must be on a volume that all servers share" .to) }}{{ end -}}
 {{- end -}}
 backup-to {{ .to | quote }}
-{{- with dig "s3" "endpoint" "" . }}
+{{- with .s3.endpoint }}
 backup-s3-endpoint {{ . }}
 {{- end }}
-backup-s3-region {{ dig "s3" "region" "us-east-1" . }}
-{{- if ne (dig "s3" "addressing" "auto" .) "auto" }}
+backup-s3-region {{ .s3.region }}
+{{- if ne .s3.addressing "auto" }}
 backup-s3-addressing {{ .s3.addressing }}
 {{- end }}
 {{- with include "holdfast.backupIdentity" $ }}
@@ -19,13 +19,12 @@ backup-s3-auth {{ . }}
 {{- end }}
 backup-snapshot-interval {{ default "6h" .snapshotInterval }}
 backup-retention {{ default "7d" .retention }}
-backup-buffer-size {{ include "holdfast.backupBufferBytes" $ }}
 {{- end -}}
 {{- end -}}
 
 {{- /* web-identity, pod-identity, or nothing. */ -}}
 {{- define "holdfast.backupIdentity" -}}
-{{- $auth := dig "s3" "auth" "file" .Values.backup -}}
+{{- $auth := .Values.backup.s3.auth -}}
 {{- if ne $auth "file" -}}
 {{- if .Values.backup.credentialsSecret }}{{ include "holdfast.refuse" (printf "backup.s3.auth: %s does not use backup.credentialsSecret; remove one of them" $auth) }}{{ end -}}
 {{- $auth -}}
@@ -68,9 +67,4 @@ backup-buffer-size {{ include "holdfast.backupBufferBytes" $ }}
     defaultMode: 0440
 {{- end }}
 {{- end }}
-{{- end -}}
-
-{{- /* backup.to, or nothing. `helm upgrade --reuse-values` from an earlier chart has no such values. */ -}}
-{{- define "holdfast.backupTo" -}}
-{{- dig "to" "" (default dict .Values.backup) -}}
 {{- end -}}

@@ -13,7 +13,7 @@
 {{- include "holdfast.refuse" "cache: this release is a store, whose keys a cache would lose. Install the cache as another release" -}}
 {{- else if not (has (.Values.server.quorumWrites | default "no") (list "no" "auto")) -}}
 {{- include "holdfast.refuse" "cache: a cache has no quorum writes, which would stop it after a loss. Leave out server.quorumWrites" -}}
-{{- else if include "holdfast.backupTo" . -}}
+{{- else if .Values.backup.to -}}
 {{- include "holdfast.refuse" "cache: a cache has no backups. Leave out backup.to" -}}
 {{- end -}}
 {{- end -}}

@@ -1,15 +1,10 @@
-{{- /* "true" in cluster mode. The values of an earlier release, which --reuse-values keeps, have no such group. */ -}}
-{{- define "holdfast.isCluster" -}}
-{{- if (.Values.cluster).enabled -}}true{{- end -}}
-{{- end -}}
-
 {{- /* The fewest and the most shards, as in the schema. Those below the fewest are never removed. */ -}}
 {{- define "holdfast.shardsMin" -}}3{{- end -}}
 {{- define "holdfast.shardsMax" -}}64{{- end -}}
 
 {{- /* The numbers of the shards as JSON, one for each StatefulSet of servers; without cluster mode, one empty text. */ -}}
 {{- define "holdfast.shards" -}}
-{{- if include "holdfast.isCluster" . -}}
+{{- if .Values.cluster.enabled -}}
 {{- until (int .Values.cluster.shards) | toStrings | toJson -}}
 {{- else -}}
 [""]
@@ -44,23 +39,27 @@ look for it, while an uninstallation looks at the manifest and so still removes 
 {{- end -}}
 {{- end -}}
 
+{{- define "holdfast.firstServerSet" -}}
+{{- include "holdfast.serverSet" (dict "root" . "shard" (ternary "0" "" .Values.cluster.enabled)) -}}
+{{- end -}}
+
 {{- /* The Service that leads applications to the servers themselves. */ -}}
 {{- define "holdfast.entryHost" -}}
-{{ include "holdfast.fullname" . }}-{{ include "holdfast.isCluster" . | empty | ternary "primary" "cluster" }}.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
+{{ include "holdfast.fullname" . }}-{{ ternary "cluster" "primary" .Values.cluster.enabled }}.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{- define "holdfast.entryPort" -}}
-{{- (get .Values.services (include "holdfast.isCluster" . | empty | ternary "primary" "cluster")).port | int -}}
+{{- (get .Values.services (ternary "cluster" "primary" .Values.cluster.enabled)).port | int -}}
 {{- end -}}
 
 {{- /* The two modes have a ConfigMap each, so that no pod of one ever starts with the configuration of the other. */ -}}
 {{- define "holdfast.serverConfigMap" -}}
-{{ include "holdfast.fullname" . }}-{{ include "holdfast.isCluster" . | empty | ternary "server" "node" }}
+{{ include "holdfast.fullname" . }}-{{ ternary "node" "server" .Values.cluster.enabled }}
 {{- end -}}
 
 {{- /* Refuses to turn a running release into the other mode. Only helm install and upgrade can look into the cluster. */ -}}
 {{- define "holdfast.guardMode" -}}
-{{- $isCluster := include "holdfast.isCluster" . | empty | not -}}
+{{- $isCluster := .Values.cluster.enabled -}}
 {{- $other := include "holdfast.serverSet" (dict "root" . "shard" (ternary "" "0" $isCluster)) -}}
 {{- if lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) $other -}}
 {{- include "holdfast.refuse" (printf "cluster.enabled: this release runs %s (StatefulSet %s). The other mode has other pods and volumes, so it would start empty, and it needs other clients. Install it as a second release, and copy the data" (ternary "a primary with sentinels" "a cluster" $isCluster) $other) -}}
@@ -69,7 +68,7 @@ look for it, while an uninstallation looks at the manifest and so still removes 
 
 {{- /* What redirects name. Certificates are for names; addresses do not wait for the caches of the cluster's DNS. */ -}}
 {{- define "holdfast.endpointType" -}}
-{{- get (default dict .Values.server.config) "cluster-preferred-endpoint-type" | default (ternary "hostname" "ip" .Values.tls.enabled) -}}
+{{- get .Values.server.config "cluster-preferred-endpoint-type" | default (ternary "hostname" "ip" .Values.tls.enabled) -}}
 {{- end -}}
 
 {{- /* The directives of a node, and the refusal of values that a cluster cannot follow. */ -}}
@@ -94,50 +93,8 @@ cluster-node-timeout 5000
 cluster-preferred-endpoint-type {{ include "holdfast.endpointType" . }}
 # A pod belongs to the shard of its StatefulSet.
 cluster-allow-replica-migration no
-{{- if and (include "holdfast.hasProxy" .) (not (hasKey (default dict $server.config) "cluster-require-full-coverage")) }}
-cluster-require-full-coverage no
-{{- end }}
 {{- end -}}
 
 {{- define "holdfast.busSecret" -}}
 {{- default (printf "%s-bus" (include "holdfast.fullname" .)) .Values.cluster.existingSecret -}}
-{{- end -}}
-
-{{- /*
-The secret of the bus, base64: the one given, else what the cluster has, else a new one. Where none can be made it
-follows from the password, and without that it is empty.
-*/ -}}
-{{- define "holdfast.busSecret64" -}}
-{{- $name := include "holdfast.busSecret" . -}}
-{{- $secret := lookup "v1" "Secret" (include "holdfast.namespaceName" .) $name | default dict -}}
-{{- $found := dig "data" "secret" "" $secret -}}
-{{- if .Values.cluster.existingSecret -}}
-{{- if and $secret (lt (len (b64dec $found)) 16) -}}
-{{- include "holdfast.refuse" (printf "cluster.existingSecret: the Secret %s needs the key secret, with 16 characters or more" $name) -}}
-{{- end -}}
-{{- else if .Values.cluster.secret -}}
-{{- b64enc .Values.cluster.secret -}}
-{{- else if $found -}}
-{{- $found -}}
-{{- else if include "holdfast.seesCluster" . -}}
-{{- randAlphaNum 32 | b64enc -}}
-{{- else if and .Values.auth.enabled (include "holdfast.password64" .) -}}
-{{- printf "bus %s" (include "holdfast.password64" .) | sha256sum | trunc 32 | b64enc -}}
-{{- end -}}
-{{- end -}}
-
-{{- define "holdfast.busVolume" -}}
-- name: cluster-secret
-  secret:
-    secretName: {{ include "holdfast.busSecret" . | quote }}
-    defaultMode: 0440
-    items:
-      - key: secret
-        path: secret
-{{- end -}}
-
-{{- define "holdfast.busMount" -}}
-- name: cluster-secret
-  mountPath: /etc/holdfast/bus
-  readOnly: true
 {{- end -}}

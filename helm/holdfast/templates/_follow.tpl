@@ -1,13 +1,14 @@
-{{- /* The outside server as host:port, or nothing. `helm upgrade --reuse-values` from an earlier chart has no such values. */ -}}
+{{- /* The outside server as host:port, or nothing. */ -}}
 {{- define "holdfast.follows" -}}
-{{- $follow := default dict .Values.follow -}}
+{{- $follow := .Values.follow -}}
 {{- if $follow.host -}}
-{{- if include "holdfast.isCluster" . }}{{ include "holdfast.refuse" "follow.host: a cluster cannot follow a server; see docs/cluster-migration.md" }}{{ end -}}
-{{- if dig "restore" "from" "" (default dict .Values.backup) }}{{ include "holdfast.refuse" "follow.host: a release gets its data either from there or from backup.restore.from" }}{{ end -}}
+{{- if .Values.cluster.enabled }}{{ include "holdfast.refuse" "follow.host: a cluster cannot follow a server; see docs/cluster-migration.md" }}{{ end -}}
+{{- if .Values.backup.restore.from }}{{ include "holdfast.refuse" "follow.host: a release gets its data either from there or from backup.restore.from" }}{{ end -}}
 {{- if and $follow.user (not $follow.existingSecret) }}{{ include "holdfast.refuse" "follow.user needs follow.existingSecret, with that user's password" }}{{ end -}}
+{{- if and $follow.sentinelSecretKey (not $follow.existingSecret) }}{{ include "holdfast.refuse" "follow.sentinelSecretKey needs follow.existingSecret" }}{{ end -}}
 {{- if and .Values.auth.enabled (not $follow.existingSecret) }}{{ include "holdfast.refuse" "follow.existingSecret is empty, but until the takeover it is the followed server that checks passwords. Name the Secret with its password, or set auth.enabled to false if it has none" }}{{ end -}}
-{{- if and (dig "tls" "existingSecret" "" $follow) (not $follow.tls.enabled) }}{{ include "holdfast.refuse" "follow.tls.existingSecret needs follow.tls.enabled" }}{{ end -}}
-{{ $follow.host }}:{{ int (default 6379 $follow.port) }}
+{{- if and $follow.tls.existingSecret (not $follow.tls.enabled) }}{{ include "holdfast.refuse" "follow.tls.existingSecret needs follow.tls.enabled" }}{{ end -}}
+{{ $follow.host }}:{{ int $follow.port }}
 {{- end -}}
 {{- end -}}
 
@@ -21,7 +22,15 @@
 - name: HOLDFAST_FOLLOW_PASSWORD_FILE
   value: /etc/holdfast/follow-auth/{{ default "password" .secretKey }}
 {{- end }}
-{{- if dig "tls" "enabled" false . }}
+{{- with .primaryName }}
+- name: HOLDFAST_FOLLOW_PRIMARY_NAME
+  value: {{ quote . }}
+{{- end }}
+{{- with .sentinelSecretKey }}
+- name: HOLDFAST_FOLLOW_SENTINEL_PASSWORD_FILE
+  value: /etc/holdfast/follow-auth/{{ . }}
+{{- end }}
+{{- if .tls.enabled }}
 - name: HOLDFAST_FOLLOW_TLS_NAME
   value: {{ default .host .tls.serverName | quote }}
 {{- if .tls.existingSecret }}
@@ -42,7 +51,7 @@
 
 {{- /* The Secrets are optional, because they may go with the old deployment. */ -}}
 {{- define "holdfast.followVolumes" -}}
-{{- range $name, $secret := dict "auth" .Values.follow.existingSecret "tls" (dig "tls" "existingSecret" "" .Values.follow) }}
+{{- range $name, $secret := dict "auth" .Values.follow.existingSecret "tls" .Values.follow.tls.existingSecret }}
 {{- if $secret }}
 - name: follow-{{ $name }}
   secret:

@@ -122,63 +122,6 @@ control-token
 {{- end -}}
 {{- end -}}
 
-{{- /*
-"true" when the cluster can be looked into: helm install and upgrade can, helm template, Argo CD and others cannot. Only
-then may secrets be made here, for who renders blindly would make other ones each time. A list has items even if empty,
-and helm itself reads the Secrets of its namespace.
-*/ -}}
-{{- define "holdfast.seesCluster" -}}
-{{- if hasKey (lookup "v1" "Secret" (include "holdfast.namespaceName" .) "" | default dict) "items" -}}true{{- end -}}
-{{- end -}}
-
-{{- /*
-A secret text, base64: what the Secret in the cluster has under `key`, else the one given, else a new one. Made once
-per rendering, so that all objects have the same; empty when what the cluster has cannot be read from here.
-*/ -}}
-{{- define "holdfast.secret64" -}}
-{{- $auth := .root.Values.auth -}}
-{{- $made := get $auth "made" | default dict -}}
-{{- if not (hasKey $made .key) -}}
-{{- $name := include "holdfast.authSecret" .root -}}
-{{- $secret := lookup "v1" "Secret" (include "holdfast.namespaceName" .root) $name | default dict -}}
-{{- $found := get (get $secret "data" | default dict) .key -}}
-{{- if and $found .given (ne $found (b64enc .given)) -}}
-{{- include "holdfast.refuse" (printf "%s: the Secret %s has another one, which pods and applications use. The chart's README tells how to change it" .value $name) -}}
-{{- end -}}
-{{- if and $auth.existingSecret $secret (not $found) -}}
-{{- include "holdfast.refuse" (printf "auth.existingSecret: the Secret %s has no key %s, only %s" $name .key (get $secret "data" | default dict | keys | sortAlpha | join ", ")) -}}
-{{- end -}}
-{{- if or $found $auth.existingSecret -}}
-{{- $_ := set $made .key $found -}}
-{{- else if .given -}}
-{{- $_ := set $made .key (b64enc .given) -}}
-{{- else if include "holdfast.seesCluster" .root -}}
-{{- $_ := set $made .key (randAlphaNum 32 | b64enc) -}}
-{{- else -}}
-{{- $_ := set $made .key "" -}}
-{{- end -}}
-{{- $_ := set $auth "made" $made -}}
-{{- end -}}
-{{- get $made .key -}}
-{{- end -}}
-
-{{- define "holdfast.password64" -}}
-{{- include "holdfast.secret64" (dict "root" . "key" .Values.auth.secretKey "given" .Values.auth.password "value" "auth.password") -}}
-{{- end -}}
-
-{{- /* The annotations of a Secret that is made once. Argo CD does not render it, and would prune it. */ -}}
-{{- define "holdfast.kept" -}}
-{{- $own := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" -}}
-{{- $_ := set $own "argocd.argoproj.io/compare-options" "IgnoreExtraneous" -}}
-{{- include "holdfast.annotations" (dict "root" . "own" $own) -}}
-{{- end -}}
-
-{{- /* The control ports' token; without one of its own, and where none can be made, it follows from the password. */ -}}
-{{- define "holdfast.token64" -}}
-{{- $made := include "holdfast.secret64" (dict "root" . "key" (include "holdfast.tokenKey" .) "given" .Values.auth.controlToken "value" "auth.controlToken") -}}
-{{- default (printf "control %s" (include "holdfast.password64" .) | sha256sum | trunc 32 | b64enc) $made -}}
-{{- end -}}
-
 {{- define "holdfast.tlsSecret" -}}
 {{- default (printf "%s-tls" (include "holdfast.fullname" .)) .Values.tls.existingSecret -}}
 {{- end -}}
@@ -194,32 +137,7 @@ per rendering, so that all objects have the same; empty when what the cluster ha
 {{- $names = append $names (printf "%s-%s%s" $name $service $ending) -}}
 {{- end -}}
 {{- end -}}
-{{- concat $names (default list .Values.tls.extraNames) | toJson -}}
-{{- end -}}
-
-{{- /*
-The data of the TLS Secret as JSON: what the cluster has, else a new CA with a certificate for all names of this
-release. Made once per rendering; empty when what the cluster has cannot be read from here.
-*/ -}}
-{{- define "holdfast.tlsData" -}}
-{{- if not (hasKey .Values.tls "made") -}}
-{{- $secret := lookup "v1" "Secret" (include "holdfast.namespaceName" .) (include "holdfast.tlsSecret" .) | default dict -}}
-{{- $data := get $secret "data" | default dict -}}
-{{- range $key := list "tls.crt" "tls.key" "ca.crt" -}}
-{{- if and $secret (not (get $data $key)) -}}
-{{- include "holdfast.refuse" (printf "tls: the Secret %s has no %s, only %s" (include "holdfast.tlsSecret" $) $key (keys $data | sortAlpha | join ", ")) -}}
-{{- end -}}
-{{- end -}}
-{{- if and (not $data) (not .Values.tls.existingSecret) (include "holdfast.seesCluster" .) -}}
-{{- $name := include "holdfast.fullname" . -}}
-{{- $names := include "holdfast.tlsNames" . | fromJsonArray -}}
-{{- $ca := genCA (printf "%s of %s" $name (include "holdfast.namespaceName" .)) 3650 -}}
-{{- $own := genSignedCert $name (concat (list "127.0.0.1") (default list .Values.tls.extraAddresses)) $names 3650 $ca -}}
-{{- $data = dict "ca.crt" ($ca.Cert | b64enc) "tls.crt" ($own.Cert | b64enc) "tls.key" ($own.Key | b64enc) -}}
-{{- end -}}
-{{- $_ := set .Values.tls "made" $data -}}
-{{- end -}}
-{{- .Values.tls.made | toJson -}}
+{{- concat $names .Values.tls.extraNames | toJson -}}
 {{- end -}}
 
 {{- /* How the control ports are asked: HTTP or HTTPS. */ -}}
@@ -244,15 +162,16 @@ port 0
 tls-port {{ .port }}
 tls-replication yes
 tls-cluster yes
-tls-auth-clients {{ ternary "yes" "no" .root.Values.tls.clientCertificates }}
 control-tls yes
 {{- else -}}
 port {{ .port }}
-{{- end -}}
+{{- end }}
+tls-auth-clients {{ ternary "yes" "no" .root.Values.tls.clientCertificates }}
 {{- end -}}
 
-{{- /* Directives as lines: strings and numbers as they are, booleans as yes and no, lists as several lines. */ -}}
+{{- /* Directives as lines: strings and numbers as they are, booleans as yes and no, lists as several lines. The pods put theirs above the comment. */ -}}
 {{- define "holdfast.directives" -}}
+# Further directives
 {{- range $name, $value := . }}
 {{- range $each := (kindIs "slice" $value | ternary $value (list $value)) }}
 {{- if kindIs "bool" $each }}
@@ -268,7 +187,7 @@ port {{ .port }}
 
 {{- /* With sentinels, a former primary relays for up to 30 s, until its successor is in the Service. */ -}}
 {{- define "holdfast.grace" -}}
-{{- add (int .Values.server.handoverSeconds) (include "holdfast.isCluster" . | empty | ternary 30 0) (int .Values.server.saveSeconds) 10 -}}
+{{- add (int .Values.server.handoverSeconds) (ternary 0 30 .Values.cluster.enabled) (int .Values.server.saveSeconds) 10 -}}
 {{- end -}}
 
 {{- /* "true" when a monitoring object is wanted; takes the root and the value. */ -}}

@@ -5,12 +5,6 @@
 {{- default $id .Values.deploymentId -}}
 {{- end -}}
 
-{{- /* Not a line of the ConfigMaps: a container of an earlier image may restart with those during an upgrade. */ -}}
-{{- define "holdfast.idEnvironment" -}}
-- name: HOLDFAST_DEPLOYMENT_ID
-  value: {{ include "holdfast.deploymentId" . | quote }}
-{{- end -}}
-
 {{- define "holdfast.roster" -}}
 {{ include "holdfast.fullname" . }}-members
 {{- end -}}
@@ -21,7 +15,7 @@
 {{- range include "holdfast.shards" . | fromJsonArray -}}
 {{- $_ := set $sets (include "holdfast.serverSet" (dict "root" $ "shard" .)) $.Values.server.replicas -}}
 {{- end -}}
-{{- if not (include "holdfast.isCluster" .) -}}
+{{- if not .Values.cluster.enabled -}}
 {{- $_ := set $sets (printf "%s-sentinel" (include "holdfast.fullname" .)) .Values.sentinel.replicas -}}
 {{- end -}}
 {{- toJson $sets -}}

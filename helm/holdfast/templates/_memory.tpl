@@ -8,111 +8,87 @@
 {{- mulf (trimSuffix $unit $text | float64) (get $units $unit | float64) | int64 -}}
 {{- end -}}
 
+{{- /* A server's memory limit in bytes; 0 without one. */ -}}
+{{- define "holdfast.limit" -}}
+{{- ((.Values.server.resources).limits).memory | default 0 | include "holdfast.bytes" -}}
+{{- end -}}
+
 {{- /*
-For maxmemory: what is given, or three quarters of what the memory limit leaves; 0 without a limit. The computed
-value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md), so that must be asked for.
+maxmemory in bytes: what is given, or three quarters of what the memory limit leaves; 0 without a limit. The computed
+value ends at 30 GiB: above 32 GiB small values take more memory (docs/memory.md), so that must be asked for. The pods
+take less of it where proxies or backups need the room (cli/kubernetes/state/memory.ts).
 */ -}}
 {{- define "holdfast.maxmemory" -}}
-{{- $limit := dig "limits" "memory" "" (default dict .Values.server.resources) | default "" -}}
-{{- $left := 0 -}}
-{{- if $limit -}}
-{{- $left = sub (include "holdfast.bytes" $limit | int64) 134217728 -}}
-{{- if le $left 0 -}}
+{{- $limit := ((.Values.server.resources).limits).memory -}}
+{{- $left := sub (include "holdfast.limit" .) 134217728 | max 0 -}}
+{{- if and $limit (not $left) -}}
 {{- include "holdfast.refuse" (printf "server.resources.limits.memory: %v leaves nothing for data beside 128Mi of runtime" $limit) -}}
 {{- end -}}
-{{- end -}}
-{{- if .Values.server.maxmemory -}}
-{{- $given := include "holdfast.bytes" (kindIs "string" .Values.server.maxmemory | ternary (toString .Values.server.maxmemory | lower) .Values.server.maxmemory) | int64 -}}
+{{- with .Values.server.maxmemory -}}
+{{- $given := include "holdfast.bytes" (kindIs "string" . | ternary (toString . | lower) .) | int64 -}}
 {{- if gt $given (include "holdfast.bytes" "200Gi" | int64) -}}
-{{- include "holdfast.refuse" (printf "server.maxmemory: %v is more than the 200 GiB that a server holds" .Values.server.maxmemory) -}}
+{{- include "holdfast.refuse" (printf "server.maxmemory: %v is more than the 200 GiB that a server holds" .) -}}
 {{- end -}}
 {{- if and $limit (gt $given $left) -}}
-{{- include "holdfast.refuse" (printf "server.maxmemory: %v does not fit into server.resources.limits.memory, %v, beside 128Mi of runtime" .Values.server.maxmemory $limit) -}}
+{{- include "holdfast.refuse" (printf "server.maxmemory: %v does not fit into server.resources.limits.memory, %v, beside 128Mi of runtime" . $limit) -}}
 {{- end -}}
-{{- kindIs "string" .Values.server.maxmemory | ternary .Values.server.maxmemory (include "holdfast.bytes" .Values.server.maxmemory) -}}
+{{- $given -}}
 {{- else -}}
-{{- $usual := mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
-{{- /* What the limit leaves beside a busy runtime and the proxy's messages, in MiB. */ -}}
-{{- $room := sub (div (include "holdfast.bytes" $limit) 1048576) (add 176 64) -}}
-{{- $usual = include "holdfast.besideProxy" (dict "root" . "room" $room "usual" $usual) | int64 -}}
-{{- include "holdfast.besideBackups" (dict "root" . "room" $room "usual" $usual) -}}
+{{- mulf $left 0.75 | int64 | min (include "holdfast.bytes" "30Gi") -}}
 {{- end -}}
 {{- end -}}
 
-{{- /*
-Below a limit of 944Mi, the usual maxmemory leaves no room for the 64 MiB of messages behind a proxy. A release that
-gets proxies unasked gives up as much as half of it for them. Either amount stays, so that no upgrade evicts keys.
-*/ -}}
-{{- define "holdfast.besideProxy" -}}
-{{- $root := .root -}}
-{{- $amount := .usual -}}
-{{- $less := div (mul .room 100) 115 | mul 1048576 | max (div .usual 2) -}}
-{{- if and (lt $less .usual) (gt .room 0) -}}
-{{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " -}}
-{{- $isUnasked := and (eq (toString ($root.Values.proxy).enabled) "auto") (include "holdfast.keepsMessages" $root) -}}
-{{- if $isUnasked }}{{ $before = $before | default (get (include "holdfast.earlier" $root | fromJson) "maxmemory") }}{{ end -}}
-{{- $before = include "holdfast.bytes" (lower $before) | int64 -}}
-{{- if or (eq $before $less) (and $isUnasked (or (lt $before $less) (gt $before .usual))) }}{{ $amount = $less }}{{ end -}}
-{{- end -}}
-{{- $amount -}}
+{{- /* For the pods, as JSON. */ -}}
+{{- define "holdfast.memory" -}}
+{{- dict "limit" (include "holdfast.limit" . | int64) "maxmemory" (include "holdfast.maxmemory" . | int64) "isComputed" (not .Values.server.maxmemory) "hasBackups" (ne .Values.backup.to "") "isCluster" .Values.cluster.enabled | toJson -}}
 {{- end -}}
 
-{{- /*
-Backups take 64 MiB and their buffer. A release gives up as much as half of maxmemory for
-them, but nothing that it has had, or that data from elsewhere may need.
-*/ -}}
-{{- define "holdfast.besideBackups" -}}
-{{- $root := .root -}}
-{{- $amount := .usual -}}
-{{- $room := sub .room 64 -}}
-{{- /* The buffer is an eighth of maxmemory, from 8 to 128 MiB. */ -}}
-{{- $less := div (mul $room 1000) 1275 | min (div (sub $room 8 | mul 100) 115) | max (div (sub $room 128 | mul 100) 115) | mul 1048576 -}}
-{{- if and (include "holdfast.backupTo" $root) (lt $less .usual) (ge (mul 2 $less) .usual) -}}
-{{- $kept := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" $root) (include "holdfast.modesConfigMap" $root) | default dict | dig "data" "maxmemory" "" -}}
-{{- $before := include "holdfast.runningConfig" $root | regexFind "(?m)^maxmemory \\w+" | trimPrefix "maxmemory " | default $kept | lower | include "holdfast.bytes" | int64 -}}
-{{- $hasData := or ($root.Values.backup.restore).from ($root.Values.follow).host ($root.Values.site).standbyOf -}}
-{{- $isFresh := include "holdfast.isFresh" $root -}}
-{{- if $isFresh }}{{ $before = 0 }}{{ end -}}
-{{- if or $before (and $isFresh (not $hasData)) -}}
-{{- $amount = max $less $before | min .usual -}}
+{{- /* The manager notes what the data needs. Where helm does not refuse, the first new pod waits. */ -}}
+{{- define "holdfast.guardMemory" -}}
+{{- $state := include "holdfast.state" . | fromJson -}}
+{{- $amount := include "holdfast.maxmemory" . | int64 -}}
+{{- $limit := include "holdfast.limit" . | int64 -}}
+{{- if and $state $amount (or (not $state.maxmemory) (lt $amount (int64 $state.maxmemory))) -}}
+{{- if or (lt $amount (int64 $state.needs.maxmemory)) (and $limit (lt $limit (int64 $state.needs.limit))) -}}
+{{- include "holdfast.refuse" (printf "%s: the servers hold %d MiB, which do not fit into a maxmemory of %d MiB. Delete keys first" (empty .Values.server.maxmemory | ternary "server.resources.limits.memory" "server.maxmemory") (sub (div (int64 $state.needs.limit) 1048576) 128) (div $amount 1048576)) -}}
 {{- end -}}
 {{- end -}}
-{{- $amount -}}
+{{- end -}}
+
+{{- /* The resources of the running servers as JSON, if the values leave their limit and maxmemory as they are. */ -}}
+{{- define "holdfast.keptResources" -}}
+{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) | default dict -}}
+{{- $resources := dig "spec" "template" "spec" "containers" (list dict) $running | first | dig "resources" dict -}}
+{{- $has := (include "holdfast.has" . | fromJson).maxmemory | int64 -}}
+{{- $amount := include "holdfast.maxmemory" . | int64 -}}
+{{- $isSame := or (eq $has $amount) (and (not .Values.server.maxmemory) (lt $has $amount) (ge (mul 2 $has) $amount)) -}}
+{{- and $isSame (eq (dig "limits" "memory" 0 $resources | include "holdfast.bytes") (include "holdfast.limit" .)) | ternary $resources dict | toJson -}}
 {{- end -}}
 
 {{- define "holdfast.backupBufferBytes" -}}
-{{- div (include "holdfast.maxmemoryBytes" . | int64 | default 1073741824) 8 | max 8388608 | min 134217728 -}}
+{{- div (int64 . | default 1073741824) 8 | max 8388608 | min 134217728 -}}
 {{- end -}}
 
-{{- define "holdfast.maxmemoryBytes" -}}
-{{- include "holdfast.bytes" (include "holdfast.maxmemory" . | lower) -}}
-{{- end -}}
-
-{{- /* What a full server may use, in MiB, without the messages that it keeps for subscribers behind a proxy. */ -}}
+{{- /* What a full server may use, in MiB, without the messages for a proxy's subscribers; takes the root and maxmemory. */ -}}
 {{- define "holdfast.fullMiB" -}}
 {{- $backups := 0 -}}
-{{- if include "holdfast.backupTo" . -}}
-{{- $given := get (default dict .Values.server.config) "backup-buffer-size" | default (include "holdfast.backupBufferBytes" .) -}}
+{{- if .root.Values.backup.to -}}
+{{- $given := get .root.Values.server.config "backup-buffer-size" | default (include "holdfast.backupBufferBytes" .maxmemory) -}}
 {{- $backups = kindIs "string" $given | ternary (toString $given | lower) $given | include "holdfast.bytes" | add 67108864 -}}
 {{- end -}}
-{{- divf (mulf (include "holdfast.maxmemoryBytes" .) 1.15 | addf $backups) 1048576 | ceil | add 176 -}}
+{{- divf (mulf .maxmemory 1.15 | addf $backups) 1048576 | ceil | add 176 -}}
 {{- end -}}
 
 {{- /*
 The resources of a server, with a memory request of `auto` filled in. That has room for the proxy's messages in any
-case, so that switching it on restarts no pod. Running servers keep a smaller request until their maxmemory changes:
-with a larger one they might no longer fit on the nodes of their volumes.
+case, so that switching it on restarts no pod. Running servers keep a smaller request until their size changes: with a
+larger one they might no longer fit on the nodes of their volumes.
 */ -}}
 {{- define "holdfast.serverResources" -}}
 {{- $resources := deepCopy (default dict .Values.server.resources) -}}
 {{- if eq (toString ($resources.requests).memory) "auto" -}}
-{{- $bounds := list ($resources.limits).memory -}}
-{{- if contains (printf "\nmaxmemory %s\n" (include "holdfast.maxmemory" .)) (include "holdfast.runningConfig" .) -}}
-{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) | default dict -}}
-{{- $bounds = dig "spec" "template" "spec" "containers" (list dict) $running | first | dig "resources" "requests" "memory" "" | append $bounds -}}
-{{- end -}}
-{{- $request := include "holdfast.fullMiB" . | add 64 | max 512 -}}
-{{- range compact $bounds -}}
+{{- $request := include "holdfast.fullMiB" (dict "root" . "maxmemory" (include "holdfast.maxmemory" .)) | add 64 | max 512 -}}
+{{- range list ($resources.limits).memory ((include "holdfast.keptResources" . | fromJson).requests).memory | compact -}}
 {{- /* Kubernetes shows a fraction of a byte in thousandths. */ -}}
 {{- $bytes := hasSuffix "m" (toString .) | ternary (div (trimSuffix "m" (toString .)) 1000) (include "holdfast.bytes" .) -}}
 {{- $request = div $bytes 1048576 | min $request -}}

@@ -1,107 +1,119 @@
 {{- /*
-What `auto` goes by, as JSON: `isNew`, and otherwise the `quorumWrites` and the `proxy` that the release has. Running
-objects count first, because a rollback to an earlier chart does not update modes.yaml. A rendering that does not see
-the cluster cannot tell a new release from one that runs, and so turns nothing on. Looked up once per rendering.
+The manager decides what `auto` means, and keeps that in the state (cli/kubernetes/state). So no pod template depends
+on a look into the cluster. Helm looks there only to refuse, to write its notes, and to keep what it has rendered before.
+With Roles of the user's the pods may be unable to read or fill a Secret, so there is no state, and the chart decides.
 */ -}}
-{{- define "holdfast.earlier" -}}
-{{- if not (hasKey .Values.server "earlier") -}}
-{{- $namespace := include "holdfast.namespaceName" . -}}
-{{- $earlier := dict -}}
-{{- with include "holdfast.runningConfig" . -}}
-{{- $_ := set $earlier "quorumWrites" (regexFind "(?m)^quorum-writes \\w+" . | trimPrefix "quorum-writes ") -}}
-{{- range list "proxy" "proxies" -}}
-{{- $service := lookup "v1" "Service" $namespace (printf "%s-%s" (include "holdfast.fullname" $) .) | default dict -}}
-{{- if eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy" }}{{ $_ := set $earlier "proxy" "true" }}{{ end -}}
-{{- end -}}
-{{- else -}}
-{{- $stage := include "holdfast.stage" . -}}
-{{- if or (eq $stage "stalled") (and (eq $stage "absent") (not (include "holdfast.hasKeptVolumes" .))) -}}
-{{- $other := lookup "v1" "Service" $namespace (printf "%s-proxy" (include "holdfast.fullname" .)) | default dict -}}
-{{- $isOurs := and (eq $stage "stalled") (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $other) "proxy") -}}
-{{- $earlier = dict "isNew" true "isNameTaken" (not (or (empty $other) $isOurs)) -}}
-{{- else -}}
-{{- $earlier = lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) | default dict | dig "data" dict -}}
-{{- end -}}
-{{- end -}}
-{{- $_ := set .Values.server "earlier" $earlier -}}
-{{- end -}}
-{{- toJson .Values.server.earlier -}}
+{{- define "holdfast.isManaged" -}}
+{{- if .Values.rbac.create }}true{{ end -}}
 {{- end -}}
 
-{{- /*
-How far the servers have come. Helm's verb does not tell: an upgrade may add this chart to a release, or correct an
-installation that failed. Looked up once per rendering.
-
-  absent   they have neither a StatefulSet nor a configuration
-  stalled  they were installed as a new release, which is not founded, and none of them is ready
-  (empty)  they may have served, or this rendering does not see the cluster
-*/ -}}
-{{- define "holdfast.stage" -}}
-{{- if not (hasKey .Values.server "stage") -}}
-{{- $namespace := include "holdfast.namespaceName" . -}}
-{{- $servers := lookup "apps/v1" "StatefulSet" $namespace (include "holdfast.firstServerSet" .) | default dict -}}
-{{- $stage := "" -}}
-{{- if not (or $servers (include "holdfast.installedConfig" .)) -}}
-{{- if include "holdfast.seesCluster" . }}{{ $stage = "absent" }}{{ end -}}
-{{- else if and $servers.status (not (dig "status" "readyReplicas" 0 $servers)) -}}
-{{- $roster := lookup "v1" "ConfigMap" $namespace (include "holdfast.roster" .) | default dict -}}
-{{- $modes := lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) | default dict -}}
-{{- if and (dig "data" "wasNew" "" $modes) $roster (not (dig "metadata" "annotations" "holdfast.io/founded" "" $roster)) -}}
-{{- $stage = "stalled" -}}
+{{- /* "true" for helm install and upgrade, which can look into the cluster. A list has items even if it is empty. */ -}}
+{{- define "holdfast.seesCluster" -}}
+{{- if not (hasKey .Values.rbac "sees") -}}
+{{- $_ := hasKey (lookup "v1" "Secret" (include "holdfast.namespaceName" .) "" | default dict) "items" | set .Values.rbac "sees" -}}
 {{- end -}}
-{{- end -}}
-{{- $_ := set .Values.server "stage" $stage -}}
-{{- end -}}
-{{- .Values.server.stage -}}
+{{- if .Values.rbac.sees }}true{{ end -}}
 {{- end -}}
 
-{{- /* The configuration that the servers have in the cluster, or nothing. Looked up once per rendering. */ -}}
+{{- /* The data of a Secret or ConfigMap in the cluster, as JSON; takes the root, the kind and the name. */ -}}
+{{- define "holdfast.liveData" -}}
+{{- $key := print .kind "/" .name -}}
+{{- if not (hasKey .root.Values.rbac $key) -}}
+{{- $_ := lookup "v1" .kind (include "holdfast.namespaceName" .root) .name | default dict | dig "data" dict | set .root.Values.rbac $key -}}
+{{- end -}}
+{{- get .root.Values.rbac $key | toJson -}}
+{{- end -}}
+
+{{- define "holdfast.stateSecret" -}}
+{{ include "holdfast.fullname" . }}-state
+{{- end -}}
+
+{{- /* The state as JSON; empty if there is none. */ -}}
+{{- define "holdfast.state" -}}
+{{- $data := include "holdfast.liveData" (dict "root" . "kind" "Secret" "name" (include "holdfast.stateSecret" .)) | fromJson -}}
+{{- get $data "state" | b64dec | default "{}" -}}
+{{- end -}}
+
+{{- /* The configuration that the servers have in the cluster, or nothing. */ -}}
 {{- define "holdfast.installedConfig" -}}
-{{- if not (hasKey .Values.server "running") -}}
-{{- $_ := lookup "v1" "ConfigMap" (include "holdfast.namespaceName" .) (include "holdfast.serverConfigMap" .) | default dict | dig "data" "server.conf" "" | set .Values.server "running" -}}
-{{- end -}}
-{{- .Values.server.running -}}
+{{- get (include "holdfast.liveData" (dict "root" . "kind" "ConfigMap" "name" (include "holdfast.serverConfigMap" .)) | fromJson) "server.conf" -}}
 {{- end -}}
 
-{{- /* The same, if they may have served with it. */ -}}
-{{- define "holdfast.runningConfig" -}}
-{{- if not (include "holdfast.stage" .) }}{{ include "holdfast.installedConfig" . }}{{ end -}}
+{{- /* The modes and the maxmemory that the release has, as JSON; empty if it is new, or if that cannot be seen. */ -}}
+{{- define "holdfast.has" -}}
+{{- $state := include "holdfast.state" . | fromJson -}}
+{{- $config := include "holdfast.installedConfig" . -}}
+{{- $has := dict -}}
+{{- if $state -}}
+{{- if ne $state.stage "new" }}{{ $has = set $state.modes "maxmemory" $state.maxmemory }}{{ end -}}
+{{- else if and $config (not (contains "# The manager decides" $config)) -}}
+{{- $service := lookup "v1" "Service" (include "holdfast.namespaceName" .) (printf "%s-proxy" (include "holdfast.fullname" .)) | default dict -}}
+{{- $_ := set $has "proxy" (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy") -}}
+{{- $_ = regexFind "(?m)^quorum-writes \\w+" $config | trimPrefix "quorum-writes " | default "no" | set $has "quorumWrites" -}}
+{{- $_ = regexFind "(?m)^maxmemory \\w+" $config | trimPrefix "maxmemory " | lower | include "holdfast.bytes" | set $has "maxmemory" -}}
+{{- $_ = contains "\nshared-config yes" $config | ternary (contains "\nuser holdfast-node " $config | ternary "prepare" "yes") "no" | set $has "sharedConfig" -}}
+{{- end -}}
+{{- toJson $has -}}
 {{- end -}}
 
-{{- define "holdfast.firstServerSet" -}}
-{{- include "holdfast.serverSet" (dict "root" . "shard" (include "holdfast.shards" . | fromJsonArray | first)) -}}
+{{- /* "true" if what a new release gets may stand for `auto`: the manager will correct it, or helm sees no release. */ -}}
+{{- define "holdfast.mayBeNew" -}}
+{{- if not (include "holdfast.has" . | fromJson) }}{{ or (include "holdfast.isManaged" .) (include "holdfast.seesCluster" .) }}{{ end -}}
 {{- end -}}
 
-{{- /* Not empty if a server would get a volume of an earlier release. A claim that was made by hand lacks the label. */ -}}
-{{- define "holdfast.hasKeptVolumes" -}}
-{{- if and (include "holdfast.hasVolumes" .) (include "holdfast.hasLeftovers" .) -}}
-{{- range until (int .Values.server.replicas) -}}
-{{- $name := printf "data-%s-%d" (include "holdfast.firstServerSet" $) . -}}
-{{- $claim := lookup "v1" "PersistentVolumeClaim" (include "holdfast.namespaceName" $) $name | default dict | dig "metadata" dict -}}
-{{- if and (dig "labels" "app.kubernetes.io/component" "" $claim) (not $claim.deletionTimestamp) }}true{{ end -}}
+{{- /* server.sharedConfig as yes, prepare or no. Without a manager, the user has to take the step between yes and no. */ -}}
+{{- define "holdfast.sharedConfig" -}}
+{{- $wish := .Values.server.sharedConfig -}}
+{{- if kindIs "bool" $wish }}{{ $wish = ternary "yes" "no" $wish }}{{ end -}}
+{{- $has := (include "holdfast.has" . | fromJson).sharedConfig -}}
+{{- if eq $wish "auto" -}}
+{{- $wish = $has | default (include "holdfast.mayBeNew" . | empty | ternary "no" "yes") -}}
+{{- else if and .Values.auth.enabled (not (include "holdfast.isManaged" .)) (has (list $has $wish) (list (list "no" "yes") (list "yes" "no"))) -}}
+{{- include "holdfast.refuse" (printf "server.sharedConfig: between %s and %s, restarted pods and the others could not log in to each other. Upgrade to prepare first, and wait until all pods are replaced" $has $wish) -}}
+{{- end -}}
+{{- $wish -}}
+{{- end -}}
+
+{{- /* "true" when the pods of a release without a manager log in to servers as holdfast-node. */ -}}
+{{- define "holdfast.usesNodeUser" -}}
+{{- if and .Values.auth.enabled (not (include "holdfast.isManaged" .)) (eq (include "holdfast.sharedConfig" .) "yes") }}true{{ end -}}
+{{- end -}}
+
+{{- /* The values that a running release cannot change, as JSON. Where helm does not refuse, the pods wait. */ -}}
+{{- define "holdfast.fixed" -}}
+{{- with .Values -}}
+{{- $fixed := dict "cache" .cache "cluster.enabled" .cluster.enabled "auth.enabled" .auth.enabled "deploymentId" (include "holdfast.deploymentId" $) "server.port" .server.port -}}
+{{- if not .cache }}{{ $_ := set $fixed "server.persistence.enabled" .server.persistence.enabled }}{{ end -}}
+{{- if .follow.host }}{{ $_ := set $fixed "tls.enabled (with follow.host)" .tls.enabled }}{{ end -}}
+{{- .cluster.enabled | ternary (dict "cluster.busPort" .cluster.busPort) (dict "primaryName" .primaryName "sentinel.port" .sentinel.port) | mergeOverwrite $fixed | toJson -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.guardFixed" -}}
+{{- $state := include "holdfast.state" . | fromJson -}}
+{{- range $name, $value := include "holdfast.fixed" . | fromJson -}}
+{{- if and (eq (get $state "stage") "serving") (hasKey $state.fixed $name) (ne (get $state.fixed $name | toJson) (toJson $value)) -}}
+{{- include "holdfast.refuse" (printf "%s: a running release cannot change this. Set it to %s again" $name (get $state.fixed $name | toJson)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{- /*
-Not empty if an earlier release has left its record or a generated Secret. Only then are claims looked up, because a
-lookup that is forbidden ends the rendering, and nothing else in the chart needs that right.
-*/ -}}
-{{- define "holdfast.hasLeftovers" -}}
-{{- $namespace := include "holdfast.namespaceName" . -}}
-{{- if lookup "v1" "ConfigMap" $namespace (include "holdfast.modesConfigMap" .) }}true{{ end -}}
-{{- range list (include "holdfast.authSecret" .) (include "holdfast.tlsSecret" .) -}}
-{{- $labels := lookup "v1" "Secret" $namespace . | default dict | dig "metadata" "labels" dict -}}
-{{- if get $labels "helm.sh/chart" | hasPrefix (print $.Chart.Name "-") }}true{{ end -}}
+{{- /* The servers' directives that the state decides, because the values do not. */ -}}
+{{- define "holdfast.openDirectives" -}}
+{{- $isOpen := dict "quorum-writes" (eq (toString .Values.server.quorumWrites) "auto") -}}
+{{- if .Values.cluster.enabled -}}
+{{- $_ := and (eq (toString .Values.proxy.enabled) "auto") (not (hasKey .Values.server.config "cluster-require-full-coverage")) | set $isOpen "cluster-require-full-coverage" -}}
+{{- $_ = hasKey .Values.server.config "cluster-preferred-endpoint-type" | not | set $isOpen "cluster-preferred-endpoint-type" -}}
 {{- end -}}
+{{- range $name, $is := $isOpen }}{{ if $is }}{{ $name }} {{ end }}{{ end -}}
 {{- end -}}
 
-{{- /* Not empty if the release is known to be new without a look at the claims. */ -}}
-{{- define "holdfast.isFresh" -}}
-{{- $stage := include "holdfast.stage" . -}}
-{{- if or (eq $stage "stalled") (and (eq $stage "absent") (not (include "holdfast.hasLeftovers" .))) }}true{{ end -}}
+{{- /* A digest of the servers' configuration. With a manager, values stand for the lines that a lookup may change. */ -}}
+{{- define "holdfast.serverChecksum" -}}
+{{- $config := index (include (print .Template.BasePath "/server-config.yaml") . | fromYaml).data "server.conf" -}}
+{{- if include "holdfast.isManaged" . -}}
+{{- $config = regexReplaceAll "(?m)^(#|quorum-|shared-config|masteruser|user |maxmemory |backup-buffer-size|save |cluster-require-).*\n" $config "" -}}
+{{- $config = list $config .Values.server.config .Values.server.quorumWrites (include "holdfast.memory" .) (and .Values.cluster.enabled .Values.proxy.enabled) | toJson -}}
 {{- end -}}
-
-{{- define "holdfast.modesConfigMap" -}}
-{{ include "holdfast.serverConfigMap" . }}-modes
+{{- sha256sum $config -}}
 {{- end -}}

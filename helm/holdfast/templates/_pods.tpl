@@ -23,7 +23,7 @@ affinity:
               {{- $labels | nindent 14 }}
     {{- end }}
 {{- end }}
-{{- if and .part.topologySpread (not (hasKey (default dict .part.podSpec) "topologySpreadConstraints")) }}
+{{- if and .part.topologySpread (not (hasKey .part.podSpec "topologySpreadConstraints")) }}
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: topology.kubernetes.io/zone
@@ -31,7 +31,17 @@ topologySpreadConstraints:
     labelSelector:
       matchLabels:
         {{- $labels | nindent 8 }}
-  {{- if .shard }}
+  {{- if eq .component "proxy" }}
+    matchLabelKeys: [pod-template-hash]
+  # In a rolling update the old pods repel the new ones from all nodes alike, so the new ones are spread by themselves.
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels:
+        {{- $labels | nindent 8 }}
+    matchLabelKeys: [pod-template-hash]
+  {{- else if .shard }}
   # Nor should the shards share a few nodes.
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
@@ -58,90 +68,174 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{- /* Where a pod runs. Pods on one node fail together, so that is their machine. */ -}}
-{{- define "holdfast.placeEnvironment" -}}
-- name: POD_NAMESPACE
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.namespace
-- name: POD_IP
-  valueFrom:
-    fieldRef:
-      fieldPath: status.podIP
-- name: HOLDFAST_MACHINE
-  valueFrom:
-    fieldRef:
-      fieldPath: spec.nodeName
+{{- /*
+The following take the root and the component. A pod that runs a task has the `account` of another component, if any.
+*/ -}}
+{{- define "holdfast.podSpec" -}}
+{{- with and (ne .component "primary-last") (include "holdfast.account" (dict "root" .root "component" (default .component .account))) -}}
+serviceAccountName: {{ quote . }}
+{{ end -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  {{- include "holdfast.podSecurityContext" .root | nindent 2 }}
+{{- with .root.Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
 {{- end -}}
 
-{{- /* Environment of every pod; takes the root and the part ("server" or "sentinel"). */ -}}
-{{- define "holdfast.environment" -}}
-- name: POD_NAME
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.name
-{{ include "holdfast.placeEnvironment" . }}
-{{ include "holdfast.idEnvironment" .root }}
-- name: HOLDFAST_BIND
-  value: {{ .root.Values.listen | quote }}
-- name: HOLDFAST_DATA
-  value: /data
+{{- /* The environment comes last, so that more variables can follow. With it, the tools work in any pod. */ -}}
+{{- define "holdfast.container" -}}
+{{- $values := .root.Values -}}
+image: {{ include "holdfast.image" .root | quote }}
+imagePullPolicy: {{ $values.image.pullPolicy }}
+securityContext:
+  {{- toYaml $values.securityContext | nindent 2 }}
+env:
+  {{- /* Pods on one node fail together, so that is their machine. */}}
+  {{- range $name, $field := dict "POD_NAME" "metadata.name" "POD_NAMESPACE" "metadata.namespace" "POD_IP" "status.podIP" "HOLDFAST_MACHINE" "spec.nodeName" "HOLDFAST_ZONE" "metadata.labels['topology.kubernetes.io/zone']" }}
+  - name: {{ $name }}
+    valueFrom:
+      fieldRef:
+        fieldPath: {{ $field }}
+  {{- end }}
+  {{- range $name, $value := include "holdfast.variables" . | fromYaml }}
+  - name: HOLDFAST_{{ $name }}
+    value: {{ quote $value }}
+  {{- end }}
+  {{- if include "holdfast.hasToken" . }}
+  {{- include "holdfast.apiEnvironment" . | nindent 2 }}
+  {{- end }}
+{{- end -}}
+
+{{- /* As YAML. In a pod with a manager, the state replaces those of the logins and of TLS. */ -}}
+{{- define "holdfast.variables" -}}
+{{- $component := .component -}}
+{{- with .root -}}
+FULLNAME: {{ include "holdfast.fullname" . | quote }}
+RELEASE: {{ quote .Release.Name }}
+DEPLOYMENT_ID: {{ include "holdfast.deploymentId" . | quote }}
+{{ ternary "CLUSTER" "PRIMARY" .Values.cluster.enabled }}_SERVICE: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
+{{- if .Values.cluster.enabled }}
+CLUSTER_SECRET_FILE: /etc/holdfast/bus/secret
+{{- else }}
+PRIMARY_NAME: {{ quote .Values.primaryName }}
+SENTINELS: {{ include "holdfast.sentinels" . | quote }}
+{{- end }}
+{{- if .Values.auth.enabled }}
+PASSWORD_FILE: /etc/holdfast/auth/password
+CONTROL_TOKEN_FILE: /etc/holdfast/auth/control-token
+{{- end }}
+{{- if .Values.tls.enabled }}
+TLS_FOLDER: /etc/holdfast/tls
+{{- end }}
+{{- if include "holdfast.usesNodeUser" . }}
+SERVER_USER: holdfast-node
+{{- end }}
+{{- if has $component (list "server" "sentinel") }}
+BIND: {{ quote .Values.listen }}
+DATA: /data
+CONFIG: /etc/holdfast/config/{{ $component }}.conf
+{{- if .Values.auth.usersSecret }}
+USERS_FILE: /etc/holdfast/users/{{ $component }}.acl
+{{- end }}
+{{- end }}
+{{- if include "holdfast.isManaged" . }}
+{{- $own := dict "fixed" (include "holdfast.fixed" . | fromJson) "hasControlTls" .Values.tls.enabled }}
+{{- if eq $component "server" }}{{ $_ := set $own "memory" (include "holdfast.memory" . | fromJson) }}{{ $_ = include "holdfast.openDirectives" . | splitList " " | compact | set $own "open" }}{{ end }}
+STATE: {{ include "holdfast.stateSecret" . }}
+STATE_FILE: /etc/holdfast/state/state
+RUN: /dev/shm/holdfast
+VALUES: {{ toJson $own | quote }}
+{{- end }}
+{{- end -}}
+{{- end -}}
+
+{{- /* The Secrets of a pod by their directories, as YAML. */ -}}
+{{- define "holdfast.podSecrets" -}}
+{{- $component := .component -}}
+{{- with .root -}}
+{{- if .Values.auth.enabled }}
+auth:
+  secretName: {{ include "holdfast.authSecret" . | quote }}
+  items: [{key: {{ quote .Values.auth.secretKey }}, path: password}, {key: {{ include "holdfast.tokenKey" . | quote }}, path: control-token}]
+{{- end }}
+{{- if .Values.tls.enabled }}
+tls: {secretName: {{ include "holdfast.tlsSecret" . | quote }}}
+{{- end }}
+{{- if and .Values.cluster.enabled (has $component (list "server" "manager")) }}
+bus: {secretName: {{ include "holdfast.busSecret" . | quote }}, items: [{key: secret, path: secret}]}
+{{- end }}
+{{- if and .Values.auth.usersSecret (has $component (list "server" "sentinel")) }}
+users: {secretName: {{ quote .Values.auth.usersSecret }}, optional: false}
+{{- end }}
+{{- if include "holdfast.isManaged" . }}
+state: {secretName: {{ include "holdfast.stateSecret" . }}, items: [{key: state, path: state}]}
+{{- end }}
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.volumeName" -}}
+{{- get (dict "bus" "cluster-secret" "state" "holdfast-state") . | default . -}}
+{{- end -}}
+
+{{- define "holdfast.mounts" -}}
+{{- range $directory, $_ := include "holdfast.podSecrets" . | fromYaml }}
+- {name: {{ include "holdfast.volumeName" $directory }}, mountPath: /etc/holdfast/{{ $directory }}, readOnly: true}
+{{- end }}
+{{- if include "holdfast.hasToken" . }}
+- {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+{{- end }}
+{{- end -}}
+
+{{- /* A pod with a manager starts before its Secrets are filled, and so does the hook of an upgrade. */ -}}
+{{- define "holdfast.volumes" -}}
+{{- $isOptional := or .root.Values.rbac.create (eq .component "primary-last") -}}
+{{- range $directory, $secret := include "holdfast.podSecrets" . | fromYaml }}
+- name: {{ include "holdfast.volumeName" $directory }}
+  secret: {{ mergeOverwrite (dict "defaultMode" 288 "optional" $isOptional) $secret | toJson }}
+{{- end }}
+{{- if include "holdfast.hasToken" . }}
+- name: token
+  projected:
+    defaultMode: 0440
+    sources:
+      - serviceAccountToken: {path: token, expirationSeconds: 3600}
+      - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+{{- end }}
+{{- end -}}
+
+{{- /* What servers and sentinels have besides; takes the root. */ -}}
+{{- define "holdfast.nodeEnvironment" -}}
 - name: TMPDIR
   value: /data
-- name: HOLDFAST_CONFIG
-  value: /etc/holdfast/config/{{ .part }}.conf
-{{- if not (include "holdfast.isCluster" .root) }}
-- name: HOLDFAST_PRIMARY_NAME
-  value: {{ .root.Values.primaryName | quote }}
-- name: HOLDFAST_SENTINELS
-  value: {{ include "holdfast.sentinels" .root | quote }}
-- name: HOLDFAST_FOUND_WITHIN_SECONDS
-  value: {{ (get .root.Values .part).minReadySeconds | int | quote }}
-{{- end }}
-{{- if .root.Values.auth.enabled }}
-- name: HOLDFAST_PASSWORD_FILE
-  value: /etc/holdfast/auth/password
-- name: HOLDFAST_CONTROL_TOKEN_FILE
-  value: /etc/holdfast/auth/control-token
-{{- end }}
-{{- if include "holdfast.usesNodeUser" .root }}
-- name: HOLDFAST_SERVER_USER
-  value: holdfast-node
-{{- end }}
-{{- if .root.Values.tls.enabled }}
-- name: HOLDFAST_TLS_FOLDER
-  value: /etc/holdfast/tls
-{{- end }}
-{{- with (.root.Values.events).webhookSecret }}
+{{- with .Values.events.webhookSecret }}
 - name: HOLDFAST_WEBHOOK
   valueFrom:
     secretKeyRef:
-      name: {{ . | quote }}
+      name: {{ quote . }}
       key: url
-{{- end }}
-{{- if .root.Values.auth.usersSecret }}
-- name: HOLDFAST_USERS_FILE
-  value: /etc/holdfast/users/{{ .part }}.acl
 {{- end }}
 {{- end -}}
 
-{{- define "holdfast.authVolume" -}}
-{{- if .Values.tls.enabled }}
-- name: tls
-  secret:
-    secretName: {{ include "holdfast.tlsSecret" . | quote }}
-    defaultMode: 0440
+{{- /* What a task expects of the release; takes the root. The state replaces the modes. */ -}}
+{{- define "holdfast.expectedEnvironment" -}}
+- name: HOLDFAST_QUORUM_WRITES
+  value: {{ include "holdfast.quorumWrites" . | quote }}
+- name: HOLDFAST_SHARED_CONFIG
+  value: {{ include "holdfast.sharedConfig" . | quote }}
+{{- if include "holdfast.hasProxy" . }}
+- name: HOLDFAST_PROXY_SERVICE
+  value: {{ include "holdfast.address" . }}
 {{- end }}
-{{- if .Values.auth.enabled }}
-- name: auth
-  secret:
-    secretName: {{ include "holdfast.authSecret" . | quote }}
-    defaultMode: 0440
-    items:
-      - key: {{ .Values.auth.secretKey | quote }}
-        path: password
-      - key: {{ include "holdfast.tokenKey" . | quote }}
-        path: control-token
+{{- if .Values.cluster.enabled }}
+- name: HOLDFAST_SHARDS
+  value: {{ int .Values.cluster.shards | quote }}
+- name: HOLDFAST_SHARD_SIZE
+  value: {{ int .Values.server.replicas | quote }}
 {{- end }}
 {{- end -}}
 
@@ -154,46 +248,15 @@ kubectl drain refuses a pod with an emptyDir.
 {{- if and (list .sidecars .podSpec .extraVolumeMounts | toJson | contains $named) (not (toJson .extraVolumes | contains $named)) -}}true{{- end -}}
 {{- end -}}
 
-{{- /* Users that may do less; the pods of `helm test` need none. */ -}}
-{{- define "holdfast.usersVolume" -}}
-{{- if .Values.auth.usersSecret }}
-- name: users
-  secret:
-    secretName: {{ .Values.auth.usersSecret | quote }}
-    defaultMode: 0440
-{{- end }}
-{{- end -}}
-
-{{- define "holdfast.usersMount" -}}
-{{- if .Values.auth.usersSecret }}
-- name: users
-  mountPath: /etc/holdfast/users
-  readOnly: true
-{{- end }}
-{{- end -}}
-
-{{- define "holdfast.authMount" -}}
-{{- if .Values.tls.enabled }}
-- name: tls
-  mountPath: /etc/holdfast/tls
-  readOnly: true
-{{- end }}
-{{- if .Values.auth.enabled }}
-- name: auth
-  mountPath: /etc/holdfast/auth
-  readOnly: true
-{{- end }}
-{{- end -}}
-
 {{- /* Pod 0, which a rolling update replaces last, as host:port. */ -}}
 {{- define "holdfast.firstServer" -}}
 {{ include "holdfast.fullname" . }}-0.{{ include "holdfast.dataDomain" . }}:{{ int .Values.server.port }}
 {{- end -}}
 
-{{- /* "true" when a hook moves the role of primary before an upgrade. */ -}}
+{{- /* "true" when a hook moves the role of primary before an upgrade. kubectl would apply it as a plain pod. */ -}}
 {{- define "holdfast.hasHook" -}}
 {{- with .Values.server -}}
-{{- if and (not (include "holdfast.isCluster" $)) .primaryLastHook (eq .updateStrategy "RollingUpdate") (gt (int .replicas) 1) -}}true{{- end -}}
+{{- if and (include "holdfast.seesCluster" $) (not $.Values.cluster.enabled) .primaryLastHook (eq .updateStrategy "RollingUpdate") (gt (int .replicas) 1) -}}true{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -204,55 +267,10 @@ kubectl drain refuses a pod with an emptyDir.
 
 {{- /* The values of the pods that are no servers, as JSON: those of the manager, or of the sentinels. */ -}}
 {{- define "holdfast.taskValues" -}}
-{{- if include "holdfast.isCluster" . }}{{ toJson .Values.cluster.manager }}{{ else }}{{ toJson .Values.sentinel }}{{ end -}}
+{{- if .Values.cluster.enabled }}{{ toJson .Values.cluster.manager }}{{ else }}{{ toJson .Values.sentinel }}{{ end -}}
 {{- end -}}
 
-{{- /* The spec of a pod that runs one task and ends. */ -}}
-{{- define "holdfast.taskPod" -}}
-restartPolicy: Never
-automountServiceAccountToken: false
-enableServiceLinks: false
-securityContext:
-  {{- include "holdfast.podSecurityContext" . | nindent 2 }}
-{{- with .Values.image.pullSecrets }}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ . }}
-  {{- end }}
-{{- end }}
-{{- include "holdfast.placement" (dict "root" . "component" "task" "part" (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations" "priorityClassName" | merge (dict "antiAffinity" "none"))) }}
-{{- end -}}
-
-{{- /* Its container; the root may have `resources`. The environment comes last, so that more variables can follow. */ -}}
-{{- define "holdfast.taskContainer" -}}
-image: {{ include "holdfast.image" . | quote }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-resources:
-  {{- toYaml (.resources | default (include "holdfast.taskValues" . | fromJson).resources) | nindent 2 }}
-securityContext:
-  {{- toYaml .Values.securityContext | nindent 2 }}
-env:
-  {{- if include "holdfast.isCluster" . }}
-  - name: HOLDFAST_SHARDS
-    value: {{ int .Values.cluster.shards | quote }}
-  - name: HOLDFAST_SHARD_SIZE
-    value: {{ int .Values.server.replicas | quote }}
-  {{- else }}
-  - name: HOLDFAST_PRIMARY_NAME
-    value: {{ .Values.primaryName | quote }}
-  - name: HOLDFAST_SENTINELS
-    value: {{ include "holdfast.sentinels" . | quote }}
-  {{- end }}
-  {{- if .Values.tls.enabled }}
-  - name: HOLDFAST_TLS_FOLDER
-    value: /etc/holdfast/tls
-  {{- end }}
-  {{- if include "holdfast.usesNodeUser" . }}
-  - name: HOLDFAST_SERVER_USER
-    value: holdfast-node
-  {{- end }}
-  {{- if .Values.auth.enabled }}
-  - name: HOLDFAST_PASSWORD_FILE
-    value: /etc/holdfast/auth/password
-  {{- end }}
+{{- /* The manager and the tasks run where those may. */ -}}
+{{- define "holdfast.taskPlacement" -}}
+{{- include "holdfast.placement" (dict "root" . "component" "task" "part" (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations" "priorityClassName" | merge (dict "antiAffinity" "none"))) -}}
 {{- end -}}

@@ -1,12 +1,9 @@
-{{- /* "true" with proxies. The values of an earlier release, which --reuse-values keeps, have no such group. */ -}}
+{{- /* "true" if proxies are rendered. A rendering that cannot see the release gives idle ones to one that has none. */ -}}
 {{- define "holdfast.hasProxy" -}}
-{{- $isOn := (.Values.proxy).enabled -}}
+{{- $isOn := .Values.proxy.enabled -}}
 {{- $advice := "" -}}
 {{- if eq (toString $isOn) "auto" -}}
-{{- $earlier := include "holdfast.earlier" . | fromJson -}}
-{{- $isOn = or $earlier.proxy (and $earlier.isNew (not (include "holdfast.againstProxy" .))) -}}
-{{- /* Kept volumes have no clients that would lose their URL. */ -}}
-{{- if and (not (include "holdfast.runningConfig" .)) (include "holdfast.proxyConflict" .) }}{{ $isOn = false }}{{ end -}}
+{{- $isOn = or (include "holdfast.has" . | fromJson).proxy (and (include "holdfast.mayBeNew" .) (not (include "holdfast.againstProxy" .))) -}}
 {{- $advice = ". The release keeps its proxies until you set proxy.enabled=false" -}}
 {{- end -}}
 {{- if $isOn -}}
@@ -15,17 +12,19 @@ true
 {{- end -}}
 {{- end -}}
 
-{{- /* "true" if the servers keep messages for subscribers behind the proxies. The nodes of a cluster do not. */ -}}
-{{- define "holdfast.keepsMessages" -}}
-{{- if not (include "holdfast.isCluster" .) }}{{ include "holdfast.hasProxy" . }}{{ end -}}
+{{- /* Where the URL leads, as host:port. */ -}}
+{{- define "holdfast.address" -}}
+{{- if include "holdfast.hasProxy" . -}}
+{{ include "holdfast.proxyHost" . }}:{{ int .Values.services.proxy.port }}
+{{- else -}}
+{{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
+{{- end -}}
 {{- end -}}
 
 {{- /* Why proxies cannot work, or nothing. */ -}}
 {{- define "holdfast.proxyConflict" -}}
-{{- if (.Values.follow).host -}}
+{{- if .Values.follow.host -}}
 follow.host does not go with proxy.enabled: proxies need the sentinels, which start at the takeover. Afterwards, empty follow.host and enable them
-{{- else if not (and (.Values.proxy).port .Values.services.proxy) -}}
-proxy.enabled: the proxy's other values are missing; upgrade with --reset-then-reuse-values instead of --reuse-values
 {{- else if eq (int .Values.proxy.port) (int .Values.proxy.controlPort) -}}
 proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
 {{- end -}}
@@ -35,7 +34,8 @@ proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
 {{- define "holdfast.againstProxy" -}}
 {{- $conflict := include "holdfast.proxyConflict" . -}}
 {{- $known := "auth|hello|reset|select|client|proxy|info|role|ping|command|multi|exec|discard|(un)?watch|[ps]?(un)?subscribe|script" -}}
-{{- $renamed := get (default dict .Values.server.config) "rename-command" | toJson | regexFind (printf "(?i)\" *(%s)\\b" $known) -}}
+{{- $renamed := get .Values.server.config "rename-command" | toJson | regexFind (printf "(?i)\" *(%s)\\b" $known) -}}
+{{- $service := lookup "v1" "Service" (include "holdfast.namespaceName" .) (printf "%s-proxy" (include "holdfast.fullname" .)) | default dict -}}
 {{- $hasOwn := false -}}
 {{- range .Values.extraObjects -}}
 {{- $text := kindIs "string" . | ternary . (toYaml .) -}}
@@ -47,22 +47,11 @@ proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
 server.config.rename-command: the proxy needs {{ trimAll "\" " $renamed }} under that name
 {{- else if $hasOwn -}}
 extraObjects: they have a proxy of their own, whose names the chart's might take
-{{- else if .Values.server.earlier | default dict | dig "isNameTaken" false -}}
+{{- else if and $service (ne (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy") -}}
 another Service has the name {{ include "holdfast.fullname" . }}-proxy
-{{- else if and .Values.tls.enabled .Values.tls.existingSecret (not (include "holdfast.certifiesProxy" .)) -}}
+{{- else if and .Values.tls.enabled .Values.tls.existingSecret (not (include "holdfast.isManaged" .)) -}}
 tls.existingSecret: its certificate is not known to cover {{ include "holdfast.proxyHost" . }}; if it does, set proxy.enabled=true
 {{- end -}}
-{{- end -}}
-
-{{- /*
-"true" if the user's certificate has the name of the proxies' Service, or else extraObjects ask for one that has.
-Templates cannot parse a certificate, but its names are plain text in DER.
-*/ -}}
-{{- define "holdfast.certifiesProxy" -}}
-{{- $pem := get (include "holdfast.tlsData" . | fromJson) "tls.crt" | b64dec | nospace -}}
-{{- $names := regexFind "BEGINCERTIFICATE-----[^-]+" $pem | trimPrefix "BEGINCERTIFICATE-----" | b64dec | default (toJson .Values.extraObjects) -}}
-{{- $host := include "holdfast.proxyHost" . -}}
-{{- if or (contains $host $names) (contains (regexReplaceAll "^[^.]+" $host "*") $names) }}true{{ end -}}
 {{- end -}}
 
 {{- define "holdfast.proxyHost" -}}
@@ -84,8 +73,8 @@ replaces the proxies. The pods answer before they are ready, and the Service lea
 {{- define "holdfast.proxyDirectives" -}}
 {{- $proxy := .Values.proxy -}}
 {{- $isGiven := kindIs "bool" $proxy.crossShardWrites -}}
-{{- $order := default "connection" $proxy.pipelineOrder -}}
-{{- if include "holdfast.isCluster" . -}}
+{{- $order := $proxy.pipelineOrder -}}
+{{- if .Values.cluster.enabled -}}
 shards: {{ include "holdfast.seeds" . | quote }}
 cross-shard-writes: "{{ if ternary $proxy.crossShardWrites .Values.cache $isGiven }}yes{{ else }}no{{ end }}"
 pipeline-order: {{ $order }}
@@ -104,11 +93,11 @@ maxclients: "{{ . }}"
 {{- end }}
 hold-timeout: "{{ mul $proxy.holdSeconds 1000 }}"
 drain-timeout: "{{ mul $proxy.drainSeconds 1000 }}"
+tls-auth-clients: {{ ternary "yes" "no" .Values.tls.clientCertificates | quote }}
 {{- if .Values.tls.enabled }}
 port: "0"
 tls-port: "{{ int $proxy.port }}"
 tls-replication: "yes"
-tls-auth-clients: {{ ternary "yes" "no" .Values.tls.clientCertificates | quote }}
 tls-ca-cert-file: /etc/holdfast/tls/ca.crt
 tls-cert-file: /etc/holdfast/tls/tls.crt
 tls-key-file: /etc/holdfast/tls/tls.key

@@ -4,13 +4,9 @@
 {{- if .Values.cache }}{{ $mode = "no" }}{{ end -}}
 {{- $advice := "" -}}
 {{- if eq $mode "auto" -}}
-{{- $earlier := include "holdfast.earlier" . | fromJson -}}
-{{- $mode = $earlier.quorumWrites | default "no" -}}
-{{- if and $earlier.isNew (not (include "holdfast.againstQuorum" .)) }}{{ $mode = "receipt" }}{{ end -}}
+{{- $isOn := and (include "holdfast.mayBeNew" .) (not (include "holdfast.againstQuorum" .)) -}}
+{{- $mode = (include "holdfast.has" . | fromJson).quorumWrites | default (empty $isOn | ternary "no" "receipt") -}}
 {{- $advice = ". The release keeps its quorum writes until you set server.quorumWrites=no, in a step of its own" -}}
-{{- if include "holdfast.stage" . -}}
-{{- $advice = ". The volumes of an earlier release have quorum writes. Delete them to begin empty, or install with that release's values and then set server.quorumWrites=no" -}}
-{{- end -}}
 {{- end -}}
 {{- if ne $mode "no" -}}
 {{- with include "holdfast.quorumConflict" (dict "server" .Values.server "mode" $mode) }}{{ include "holdfast.refuse" (print . $advice) }}{{ end -}}
@@ -22,7 +18,7 @@
 {{- define "holdfast.quorumConflict" -}}
 {{- $server := .server -}}
 {{- $count := int $server.replicas -}}
-{{- $least := get (default dict $server.config) "quorum-min-servers" | int -}}
+{{- $least := get $server.config "quorum-min-servers" | int -}}
 {{- $away := $server.podDisruptionBudget.maxUnavailable -}}
 {{- if kindIs "string" $away -}}
 {{- $away = div (add 99 (mul (trimSuffix "%" $away | atoi) $count)) 100 -}}
@@ -55,7 +51,7 @@ install and upgrade can look into the cluster for this.
 */ -}}
 {{- define "holdfast.guardMajority" -}}
 {{- $root := .root -}}
-{{- if regexMatch "(?m)^quorum-writes " (include "holdfast.runningConfig" $root) -}}
+{{- if ne ((include "holdfast.has" $root | fromJson).quorumWrites | default "no") "no" -}}
 {{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" $root) (include "holdfast.firstServerSet" $root) | default dict -}}
 {{- $before := dig "spec" "replicas" 0 $running | int -}}
 {{- $after := int $root.Values.server.replicas -}}

@@ -1,6 +1,6 @@
 {{- /* A sentinel of the site that this release is to follow, as host:port, or nothing. */ -}}
 {{- define "holdfast.standbyOf" -}}
-{{- with (.Values.site).standbyOf -}}
+{{- with .Values.site.standbyOf -}}
 {{- with include "holdfast.standbyConflict" $ }}{{ include "holdfast.refuse" (print "site.standbyOf: " .) }}{{ end -}}
 {{ . }}{{ if not (contains ":" .) }}:{{ int $.Values.sentinel.port }}{{ end }}
 {{- end -}}
@@ -12,13 +12,13 @@
 {{- $namespace := include "holdfast.namespaceName" . -}}
 {{- $host := splitList ":" $values.site.standbyOf | first | trimSuffix "." -}}
 {{- $namesake := printf "(^|\\.)%s-sentinels?\\.%s" (include "holdfast.fullname" .) $namespace -}}
-{{- if include "holdfast.isCluster" . -}}
+{{- if .Values.cluster.enabled -}}
 a cluster cannot be a site, so it does not go with cluster.enabled
 {{- else if $values.cache -}}
 a cache cannot be a site; give the other site a cache of its own
-{{- else if ($values.follow).host -}}
+{{- else if $values.follow.host -}}
 a standby gets its data from the active site, so it does not go with follow.host
-{{- else if (($values.backup).restore).from -}}
+{{- else if $values.backup.restore.from -}}
 a standby gets its data from the active site, so it does not go with backup.restore.from
 {{- else if not (and $values.server.persistence.enabled $values.server.persistence.appendonly) -}}
 a site needs server.persistence.enabled and server.persistence.appendonly
@@ -35,22 +35,4 @@ the active site would not trust a new CA; name a certificate that it trusts in t
 {{- else if and $values.networkPolicy.enabled (not $values.networkPolicy.otherSite) -}}
 the NetworkPolicies would keep the sites apart; set networkPolicy.otherSite in both releases
 {{- end -}}
-{{- end -}}
-
-{{- /* What a proxy needs to wait for the pairing (cli/kubernetes/site/newcomer.ts). */ -}}
-{{- define "holdfast.pairingEnvironment" -}}
-- name: HOLDFAST_STANDBY_OF
-  value: {{ include "holdfast.standbyOf" . | quote }}
-- name: HOLDFAST_PRIMARY_NAME
-  value: {{ quote .Values.primaryName }}
-- name: HOLDFAST_SENTINELS
-  value: {{ include "holdfast.sentinels" . | quote }}
-{{- if include "holdfast.usesNodeUser" . }}
-- name: HOLDFAST_SERVER_USER
-  value: holdfast-node
-{{- end }}
-{{- if .Values.tls.enabled }}
-- name: HOLDFAST_TLS_FOLDER
-  value: /etc/holdfast/tls
-{{- end }}
 {{- end -}}

@@ -1,63 +1,55 @@
 {{- /* What applications need to connect, as YAML whose values are all strings. */ -}}
 {{- define "holdfast.binding" -}}
 {{- $entry := printf "%s:%s" (include "holdfast.entryHost" .) (include "holdfast.entryPort" .) }}
-{{- $host := include "holdfast.entryHost" . }}
-{{- $port := include "holdfast.entryPort" . }}
-{{- if include "holdfast.hasProxy" . }}
-{{- $host = include "holdfast.proxyHost" . }}
-{{- $port = int .Values.services.proxy.port | toString }}
-{{- end }}
-{{- $uris := dict "uri" (printf "%s:%s" $host $port) }}
-{{- $sentinel := printf "%s-sentinel.%s.svc.%s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .) .Values.clusterDomain }}
-{{- $password := .Values.auth.enabled | ternary (include "holdfast.password64" . | b64dec) "" }}
-{{- $scheme := ternary "rediss" "redis" .Values.tls.enabled }}
+{{- $domain := printf "%s.svc.%s" (include "holdfast.namespaceName" .) .Values.clusterDomain }}
 type: redis
 provider: holdfast
-host: {{ $host }}
-port: {{ quote $port }}
-{{- if include "holdfast.isCluster" . }}
-{{- $_ := set $uris "clusterUri" $entry }}
+{{- if .Values.cluster.enabled }}
 cluster.nodes: {{ $entry }}
 clusterHost: {{ include "holdfast.entryHost" . }}
 clusterPort: {{ include "holdfast.entryPort" . | quote }}
 {{- else }}
 {{- if .Values.services.replica.enabled }}
-replicaHost: {{ include "holdfast.fullname" . }}-replica.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}
+replicaHost: {{ include "holdfast.fullname" . }}-replica.{{ $domain }}
 replicaPort: {{ .Values.services.replica.port | quote }}
 {{- end }}
-sentinelHost: {{ $sentinel }}
+sentinelHost: {{ include "holdfast.fullname" . }}-sentinel.{{ $domain }}
 sentinelPort: {{ .Values.services.sentinel.port | quote }}
 sentinels: {{ include "holdfast.sentinels" . | quote }}
 primaryName: {{ .Values.primaryName | quote }}
 {{- end }}
-{{- if .Values.tls.enabled }}
-tls: "true"
-{{- with get (include "holdfast.tlsData" . | fromJson) "ca.crt" }}
-caData: {{ . | b64dec | quote }}
-{{- end }}
-{{- end }}
-{{- if $password }}
-username: default
-password: {{ $password | quote }}
-{{- range $key, $address := $uris }}
-{{ $key }}: {{ printf "%s://default:%s@%s" $scheme ($password | urlquery | replace "+" "%20") $address | quote }}
-{{- end }}
-{{- else if .Values.auth.enabled }}
-# The password is in this Secret, which could not be read at rendering.
+{{- if .Values.auth.enabled }}
 username: default
 passwordSecret: {{ include "holdfast.authSecret" . | quote }}
 passwordSecretKey: {{ .Values.auth.secretKey | quote }}
-{{- else }}
-{{- range $key, $address := $uris }}
-{{ $key }}: {{ printf "%s://%s" $scheme $address | quote }}
+{{- end }}
+{{- /* The manager adds these keys (cli/kubernetes/manager/binding.ts). */}}
+{{- if not (include "holdfast.isManaged" .) }}
+{{- $address := include "holdfast.address" . }}
+{{- $password := get (include "holdfast.authData" . | fromJson) .Values.auth.secretKey | b64dec }}
+{{- $start := print (ternary "rediss://" "redis://" .Values.tls.enabled) (empty $password | ternary "" (printf "default:%s@" (urlquery $password | replace "+" "%20"))) }}
+host: {{ splitList ":" $address | first }}
+port: {{ splitList ":" $address | last | quote }}
+password: {{ quote $password }}
+tls: "{{ if .Values.tls.enabled }}true{{ end }}"
+caData: {{ get (include "holdfast.tlsData" . | fromJson) "ca.crt" | b64dec | quote }}
+{{- if or $password (not .Values.auth.enabled) }}
+uri: {{ print $start $address | quote }}
+clusterUri: {{ .Values.cluster.enabled | ternary (print $start $entry) "" | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.binding.enabled }}
+{{- $name := printf "%s-binding" (include "holdfast.fullname" .) }}
+{{- $data := dict }}
+{{- if include "holdfast.isManaged" . }}
+{{- $data = pick (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) "host" "port" "uri" "clusterUri" "password" "tls" "caData" }}
+{{- end }}
+{{- range $key, $value := include "holdfast.binding" . | fromYaml }}{{ with $value }}{{ $_ := b64enc . | set $data $key }}{{ end }}{{ end }}
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ include "holdfast.fullname" . }}-binding
+  name: {{ $name }}
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
@@ -65,7 +57,5 @@ metadata:
 type: servicebinding.io/redis
 # Not stringData: Kubernetes merges that into data, where a key stays after the chart has dropped it.
 data:
-  {{- range $key, $value := include "holdfast.binding" . | fromYaml }}
-  {{ $key }}: {{ $value | b64enc | quote }}
-  {{- end }}
+  {{- toYaml $data | nindent 2 }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- range include "holdfast.shards" . | fromJsonArray }}
 {{- $sets = append $sets (dict "root" $ "component" "server" "shard" .) }}
 {{- end }}
-{{- if not (include "holdfast.isCluster" .) }}
+{{- if not .Values.cluster.enabled }}
 {{- $sets = append $sets (dict "root" . "component" "sentinel") }}
 {{- end }}
 {{- if include "holdfast.hasProxy" . }}

@@ -3,7 +3,7 @@
 {{- $server := set (omit .Values.server) "resources" (include "holdfast.serverResources" . | fromYaml) -}}
 {{- if eq (toString $server.quorumWrites) "auto" }}{{ $_ := include "holdfast.quorumWrites" . | default "no" | set $server "quorumWrites" }}{{ end -}}
 {{- $_ := set $values "server" $server -}}
-{{- with .Values.proxy }}{{ $_ := include "holdfast.hasProxy" $ | empty | not | set (omit .) "enabled" | set $values "proxy" }}{{ end -}}
+{{- $_ = include "holdfast.hasProxy" . | empty | not | set (omit .Values.proxy) "enabled" | set $values "proxy" -}}
 {{- $context := set (omit .) "Values" $values -}}
 {{- range .Values.extraObjects }}
 ---

@@ -1,10 +1,10 @@
-{{- if include "holdfast.isCluster" . }}
-{{- $name := include "holdfast.fullname" . }}
-# Forms the cluster, reshards it, and takes pods into their shards. Serving and failovers do not depend on it.
+{{- if or (include "holdfast.isManaged" .) .Values.cluster.enabled }}
+{{- $part := dict "root" . "component" "manager" }}
+# Carries out changes, and in a cluster forms and reshards it. Serving and failovers do not depend on it.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ $name }}-manager
+  name: {{ include "holdfast.fullname" . }}-manager
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
@@ -14,7 +14,7 @@ spec:
   replicas: 1
   strategy:
     type: Recreate
-  # It is ready when the resharding is done.
+  # It is ready when a change or a resharding is done.
   progressDeadlineSeconds: 86400
   selector:
     matchLabels:
@@ -26,26 +26,29 @@ spec:
         {{- include "holdfast.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: manager
     spec:
-      serviceAccountName: {{ include "holdfast.writerAccount" . | quote }}
       terminationGracePeriodSeconds: 10
-      {{- omit (include "holdfast.taskPod" . | fromYaml) "restartPolicy" | toYaml | nindent 6 }}
+      {{- include "holdfast.podSpec" $part | nindent 6 }}
+      {{- include "holdfast.taskPlacement" . | nindent 6 }}
       containers:
         - name: manager
           command: [node, /app/kubernetes/main.js, manager]
-          {{- include "holdfast.taskContainer" . | nindent 10 }}
-            {{- include "holdfast.placeEnvironment" . | nindent 12 }}
-            - name: HOLDFAST_FULLNAME
-              value: {{ $name | quote }}
+          resources:
+            {{- toYaml (include "holdfast.taskValues" . | fromJson).resources | nindent 12 }}
+          {{- include "holdfast.container" $part | nindent 10 }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
             - name: HOLDFAST_PORT
               value: {{ .Values.server.port | quote }}
             - name: HOLDFAST_PROBE_PORT
               value: {{ .Values.server.controlPort | quote }}
-            - name: HOLDFAST_CLUSTER_SECRET_FILE
-              value: /etc/holdfast/bus/secret
+            {{- if .Values.cluster.enabled }}
+            - name: HOLDFAST_SHARDS
+              value: {{ int .Values.cluster.shards | quote }}
             {{- include "holdfast.rosterEnvironment" . | nindent 12 }}
-            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
+            {{- else }}
+            - name: HOLDFAST_ROSTER
+              value: {{ include "holdfast.roster" . }}
+            {{- end }}
           ports:
             - name: probes
               containerPort: {{ .Values.server.controlPort }}
@@ -59,11 +62,7 @@ spec:
             failureThreshold: {{ index $timing 2 }}
           {{- end }}
           volumeMounts:
-            {{- include "holdfast.tokenMount" . | nindent 12 }}
-            {{- include "holdfast.busMount" . | nindent 12 }}
-            {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
+            {{- include "holdfast.mounts" $part | nindent 12 }}
       volumes:
-        {{- include "holdfast.tokenVolume" . | nindent 8 }}
-        {{- include "holdfast.busVolume" . | nindent 8 }}
-        {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
+        {{- include "holdfast.volumes" $part | nindent 8 }}
 {{- end }}

@@ -115,7 +115,7 @@ spec:
 {{- end }}
 {{- if .Values.metrics.dashboards.enabled }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
-{{- if or (ne (base $path) "cluster.json") (include "holdfast.isCluster" $) }}
+{{- if or (ne (base $path) "cluster.json") $.Values.cluster.enabled }}
 ---
 apiVersion: v1
 kind: ConfigMap

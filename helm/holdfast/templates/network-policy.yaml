@@ -5,9 +5,15 @@
       {{- include "holdfast.selector" . | nindent 6 }}
       app.kubernetes.io/component: server
 {{- end }}
+{{- define "holdfast.portOf" -}}
+{{- regexFind "^\\w+://[^/?#]*" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "http:" . | ternary 80 443) -}}
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
-{{- $isCluster := include "holdfast.isCluster" . | empty | not }}
+{{- $isCluster := .Values.cluster.enabled }}
 {{- $components := list "server" (ternary "manager" "sentinel" $isCluster) }}
+{{- if include "holdfast.isManaged" . }}
+{{- $components = append $components "manager" | uniq }}
+{{- end }}
 {{- if include "holdfast.hasProxy" . }}
 {{- $components = append $components "proxy" }}
 {{- end }}
@@ -111,6 +117,11 @@ spec:
         - protocol: TCP
           port: {{ $.Values.sentinel.port }}
         {{- end }}
+        {{- /* For the tools in any pod, and for proxies that look after each other. */}}
+        {{- range include "holdfast.hasProxy" $ | empty | ternary list (list $.Values.proxy.port $.Values.proxy.controlPort) }}
+        - protocol: TCP
+          port: {{ . }}
+        {{- end }}
     {{- with $.Values.networkPolicy.otherSite }}
     - to:
         {{- toYaml . | nindent 8 }}
@@ -128,7 +139,7 @@ spec:
         - protocol: TCP
           port: {{ $port }}
         {{- end }}
-    {{- if or (include "holdfast.readerAccount" $) (eq $component (ternary "manager" "server" $isCluster)) }}
+    {{- if include "holdfast.hasToken" (dict "root" $ "component" $component) }}
     # The Kubernetes API, whose address is not known here.
     - ports:
         {{- range $.Values.networkPolicy.apiPorts }}
@@ -136,12 +147,11 @@ spec:
           port: {{ . }}
         {{- end }}
     {{- end }}
-    {{- if and (eq $component "server") (include "holdfast.backupTo" $ | hasPrefix "s3://") }}
-    {{- $store := dig "s3" "endpoint" "" $.Values.backup | urlParse }}
+    {{- if and (eq $component "server") (hasPrefix "s3://" $.Values.backup.to) }}
     # The store of the backups.
     - ports:
         - protocol: TCP
-          port: {{ regexFind ":[0-9]+$" $store.host | trimPrefix ":" | default (eq $store.scheme "http" | ternary 80 443) }}
+          port: {{ include "holdfast.portOf" $.Values.backup.s3.endpoint }}
     {{- if eq (include "holdfast.backupIdentity" $) "web-identity" }}
     # STS.
     - ports:
@@ -158,10 +168,21 @@ spec:
     {{- end }}
     {{- end }}
     {{- if and (eq $component "server") (include "holdfast.follows" $) }}
-    # The server that the release follows.
+    # The server that the release follows, and its sentinels.
     - ports:
+        {{- range list $.Values.follow.port 6379 26379 | toStrings | uniq }}
         - protocol: TCP
-          port: {{ int (default 6379 $.Values.follow.port) }}
+          port: {{ . }}
+        {{- end }}
+    {{- end }}
+    {{- if and $.Values.events.webhookSecret (has $component (list "server" "sentinel")) }}
+    {{- $url := get (include "holdfast.liveData" (dict "root" $ "kind" "Secret" "name" $.Values.events.webhookSecret) | fromJson) "url" | b64dec | trim }}
+    # The webhook. Only helm can read the port of its URL.
+    - ports:
+        {{- range include "holdfast.portOf" $url | append $.Values.networkPolicy.webhookPorts | toStrings | uniq }}
+        - protocol: TCP
+          port: {{ . }}
+        {{- end }}
     {{- end }}
     {{- with $.Values.networkPolicy.extraEgress }}
     {{- toYaml . | nindent 4 }}

@@ -1,5 +1,6 @@
 {{- if include "holdfast.hasHook" . }}
 {{- $name := include "holdfast.fullname" . }}
+{{- $part := dict "root" . "component" "primary-last" }}
 # Moves the role of primary to pod 0, which Kubernetes updates last, if the servers are going to be replaced.
 apiVersion: v1
 kind: Pod
@@ -16,11 +17,15 @@ metadata:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- include "holdfast.taskPod" . | nindent 2 }}
+  restartPolicy: Never
+  {{- include "holdfast.podSpec" $part | nindent 2 }}
+  {{- include "holdfast.taskPlacement" . | nindent 2 }}
   containers:
     - name: primary-last
       command: [node, /app/kubernetes/main.js, primary-last]
-      {{- include "holdfast.taskContainer" . | nindent 6 }}
+      resources:
+        {{- toYaml .Values.sentinel.resources | nindent 8 }}
+      {{- include "holdfast.container" $part | nindent 6 }}
         - name: HOLDFAST_LAST_SERVER
           value: {{ include "holdfast.firstServer" . | quote }}
         - name: HOLDFAST_REVISION
@@ -31,17 +36,12 @@ spec:
         - name: revision
           mountPath: /etc/holdfast/revision
           readOnly: true
-        {{- include "holdfast.authMount" . | trim | nindent 8 | trimSuffix "\n        " }}
+        {{- include "holdfast.mounts" $part | nindent 8 }}
   # The hook runs before the upgrade, so these are the objects of the release as it is, and may not exist yet.
   volumes:
     - name: revision
       configMap:
         name: {{ $name }}-revision
         optional: true
-  {{- with include "holdfast.authVolume" . | fromYamlArray }}
-  {{- range . }}
-  {{- $_ := set .secret "optional" true }}
-  {{- end }}
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- include "holdfast.volumes" $part | nindent 4 }}
 {{- end }}

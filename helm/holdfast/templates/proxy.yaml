@@ -6,7 +6,7 @@
 {{- $proxy = merge (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations") (omit $proxy "nodeSelector" "tolerations") }}
 {{- end }}
 {{- $service := .Values.services.proxy }}
-{{- $reader := include "holdfast.readerAccount" . }}
+{{- $part := dict "root" . "part" $proxy "component" "proxy" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -40,41 +40,27 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      {{- with $reader }}
-      serviceAccountName: {{ quote . }}
-      {{- end }}
       terminationGracePeriodSeconds: {{ add $proxy.leaveSeconds $proxy.drainSeconds 5 }}
-      {{- omit (include "holdfast.taskPod" . | fromYaml) "restartPolicy" "nodeSelector" "tolerations" "priorityClassName" | toYaml | nindent 6 }}
-      {{- include "holdfast.placement" (dict "root" . "part" $proxy "component" "proxy") | trim | nindent 6 }}
+      {{- include "holdfast.podSpec" $part | nindent 6 }}
+      {{- include "holdfast.placement" $part | trim | nindent 6 }}
       containers:
         - name: proxy
-          image: {{ include "holdfast.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [node, /app/kubernetes/main.js, proxy]
           args:
             {{- range $directive, $value := include "holdfast.proxyDirectives" . | fromYaml }}
             - --{{ $directive }}
             - {{ quote $value }}
             {{- end }}
-          env:
-            {{- include "holdfast.placeEnvironment" . | nindent 12 }}
-            {{- /* As an argument, it would stop an image of 0.5.0. */}}
+          {{- include "holdfast.container" $part | nindent 10 }}
             - name: HOLDFAST_ANNOUNCE_URL
-              value: "redis{{ if .Values.tls.enabled }}s{{ end }}://{{ include "holdfast.proxyHost" . }}:{{ int .Values.services.proxy.port }}"
-            {{- include "holdfast.idEnvironment" . | nindent 12 }}
-            {{- if .Values.auth.enabled }}
-            - name: HOLDFAST_PASSWORD_FILE
-              value: /etc/holdfast/auth/password
+              value: "redis{{ if .Values.tls.enabled }}s{{ end }}://{{ include "holdfast.address" . }}"
+            {{- range $name, $port := dict "PORT" $proxy.port "PROBE_PORT" $proxy.controlPort "SERVER_PORT" .Values.server.port }}
+            - name: HOLDFAST_{{ $name }}
+              value: {{ quote $port }}
             {{- end }}
-            {{- if include "holdfast.usesNodeUser" . }}
-            - name: HOLDFAST_USER
-              value: holdfast-node
-            {{- end }}
-            {{- if include "holdfast.standbyOf" . }}
-            {{- include "holdfast.pairingEnvironment" . | nindent 12 }}
-            {{- end }}
-            {{- if $reader }}
-            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
+            {{- with include "holdfast.standbyOf" . }}
+            - name: HOLDFAST_STANDBY_OF
+              value: {{ quote . }}
             {{- end }}
           ports:
             - name: redis
@@ -98,20 +84,10 @@ spec:
                 command: [sleep, "{{ int $proxy.leaveSeconds }}"]
           resources:
             {{- toYaml $proxy.resources | nindent 12 }}
-          securityContext:
-            {{- toYaml .Values.securityContext | nindent 12 }}
-          {{- if or $reader (include "holdfast.authMount" .) }}
           volumeMounts:
-            {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
-            {{- if $reader }}
-            {{- include "holdfast.tokenMount" . | nindent 12 }}
-            {{- end }}
+            {{- include "holdfast.mounts" $part | nindent 12 }}
       volumes:
-        {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- if $reader }}
-        {{- include "holdfast.tokenVolume" . | nindent 8 }}
-        {{- end }}
-          {{- end }}
+        {{- include "holdfast.volumes" $part | nindent 8 }}
 ---
 apiVersion: v1
 kind: Service

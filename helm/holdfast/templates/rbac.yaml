@@ -1,128 +1,114 @@
-{{- if .Values.serviceAccount.create }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ include "holdfast.serviceAccount" . | quote }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" . "own" .Values.serviceAccount.annotations) }}
-automountServiceAccountToken: false
+{{- /*
+The rules of each component. None may change a pod template or a pod of another workload, by which it could mount any
+Secret of the namespace; and all rights on Secrets are limited by name.
+*/ -}}
+{{- define "holdfast.rules.endpoints" -}}
+# Pods find each other without the caches of the cluster's DNS. The names of these objects are not known in advance.
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
+- {apiGroups: [""], resources: [secrets], verbs: [list, watch], resourceNames: [{{ include "holdfast.stateSecret" . }}]}
+{{- end -}}
+
+{{- define "holdfast.podNames" -}}
+{{- $names := list -}}
+{{- range $name, $size := include "holdfast.statefulSets" . | fromJson }}{{ range until (int $size) }}{{ $names = printf "%s-%d" $name . | append $names }}{{ end }}{{ end -}}
+{{- toJson $names -}}
+{{- end -}}
+
+{{- define "holdfast.rules.founder" -}}
+# After an installation that failed, Kubernetes would replace only the last pod of each StatefulSet.
+- {apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | toJson }}}
+- {apiGroups: [""], resources: [pods], verbs: [get, delete], resourceNames: {{ include "holdfast.podNames" . }}}
+# Who belongs to the deployment, and whether it has been founded.
+- {apiGroups: [""], resources: [configmaps], verbs: [list, watch, patch], resourceNames: [{{ include "holdfast.roster" . }}]}
+{{- end -}}
+
+{{- define "holdfast.rules.server" -}}
+- {apiGroups: [""], resources: [secrets], verbs: [patch], resourceNames: [{{ include "holdfast.stateSecret" . }}]}
+{{- if not .Values.cluster.enabled }}
+# A server labels its own pod, and that of a primary that died and that it replaced.
+- {apiGroups: [""], resources: [pods], verbs: [patch], resourceNames: [{{ range $n := until 7 }}{{ include "holdfast.fullname" $ }}-{{ $n }}, {{ end }}]}
+{{ include "holdfast.rules.founder" . }}
 {{- end }}
-{{- if include "holdfast.hasTwoAccounts" . }}
+{{- end -}}
+
+{{- define "holdfast.rules.proxy" -}}
+# A proxy evicts another whose node has died. Their names are not known in advance.
+- {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+{{- end -}}
+
+{{- define "holdfast.rules.manager" -}}
+{{- $name := include "holdfast.fullname" . -}}
+{{- $own := list "state" "binding" "auth" "tls" "bus" -}}
+- {apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ range $own }}{{ $name }}-{{ . }}, {{ end }}]}
+{{- with list .Values.auth.existingSecret .Values.tls.existingSecret .Values.cluster.existingSecret .Values.auth.usersSecret .Values.events.webhookSecret | compact }}
+- {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: {{ toJson . }}}
+{{- end }}
+# The wish, and the note that an earlier chart has left with its volumes.
+- {apiGroups: [""], resources: [configmaps], verbs: [get, list], resourceNames: [{{ include "holdfast.roster" . }}, {{ include "holdfast.serverConfigMap" . }}-modes]}
+- {apiGroups: [""], resources: [pods], verbs: [list]}
+- {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+- {apiGroups: [""], resources: [events], verbs: [create]}
+- {apiGroups: [""], resources: [pods/eviction], verbs: [create]{{ if not (include "holdfast.hasProxy" .) }}, resourceNames: {{ include "holdfast.podNames" . }}{{ end }}}
+{{- if .Values.cluster.enabled }}
+{{- $shards := list }}
+{{- range untilStep (include "holdfast.shardsMin" . | atoi) (include "holdfast.shardsMax" . | atoi) 1 }}{{ $shards = printf "%s-shard-%d" $name . | append $shards }}{{ end }}
+# It keeps a shard from being deleted while it has slots, and deletes it when it has none.
+- {apiGroups: [apps], resources: [statefulsets/status], verbs: [patch], resourceNames: {{ toJson $shards }}}
+- {apiGroups: [apps], resources: [statefulsets], verbs: [delete], resourceNames: {{ toJson $shards }}}
+{{ include "holdfast.rules.founder" . }}
+{{- end }}
+{{- end -}}
+
+{{- $components := list "server" "manager" }}
+{{- if not .Values.cluster.enabled }}{{ $components = append $components "sentinel" }}{{ end }}
+{{- if include "holdfast.hasProxy" . }}{{ $components = append $components "proxy" }}{{ end }}
+{{- /* The accounts of each Role. */}}
+{{- $roles := dict "endpoints" list }}
+{{- range $components }}
+{{- $account := include "holdfast.account" (dict "root" $ "component" .) }}
+{{- if and $.Values.serviceAccount.create (or (eq . "server") $.Values.rbac.create) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "holdfast.secondAccount" . }}
-  namespace: {{ include "holdfast.namespace" . }}
+  name: {{ quote $account }}
+  namespace: {{ include "holdfast.namespace" $ }}
   labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+    {{- include "holdfast.labels" $ | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" $ "own" (eq . "server" | ternary $.Values.serviceAccount.annotations dict)) }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if .Values.rbac.create }}
-{{- $role := printf "%s-%s" (include "holdfast.fullname" .) (include "holdfast.isCluster" . | empty | ternary "label" "manager") }}
+{{- $_ := append $roles.endpoints $account | uniq | set $roles "endpoints" }}
+{{- if ne . "sentinel" }}{{ $_ := set $roles . (list $account) }}{{ end }}
+{{- end }}
+{{- range $role, $accounts := ternary $roles dict .Values.rbac.create }}
+{{- $name := printf "%s-%s" (include "holdfast.fullname" $) (eq $role "server" | ternary "label" $role) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ $role }}
-  namespace: {{ include "holdfast.namespace" . }}
+  name: {{ $name }}
+  namespace: {{ include "holdfast.namespace" $ }}
   labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+    {{- include "holdfast.labels" $ | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" $) }}
 rules:
-  {{- if include "holdfast.isCluster" . }}
-  # The manager keeps a shard from being deleted while it has slots, and deletes it when it has none.
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    verbs: [list]
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    verbs: [patch, delete]
-    resourceNames:
-      {{- range untilStep (include "holdfast.shardsMin" . | atoi) (include "holdfast.shardsMax" . | atoi) 1 }}
-      - {{ include "holdfast.serverSet" (dict "root" $ "shard" (toString .)) }}
-      {{- end }}
-  {{- else }}
-  # A server labels its own pod, and that of a primary that died and that it replaced.
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [patch]
-    resourceNames:
-      {{- range $i := until 7 }}
-      - {{ include "holdfast.fullname" $ }}-{{ $i }}
-      {{- end }}
-  {{- end }}
-  {{- $sets := include "holdfast.statefulSets" . | fromJson }}
-  # After an installation that failed, Kubernetes would replace only the last pod of each StatefulSet.
-  - apiGroups: [apps]
-    resources: [statefulsets]
-    verbs: [get]
-    resourceNames: {{ keys $sets | sortAlpha | toJson }}
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [get, delete]
-    resourceNames:
-      {{- range $name, $size := $sets }}
-      {{- range until (int $size) }}
-      - {{ $name }}-{{ . }}
-      {{- end }}
-      {{- end }}
-  # Who belongs to the deployment, and whether it has been founded.
-  - apiGroups: [""]
-    resources: [configmaps]
-    verbs: [list, watch, patch]
-    resourceNames:
-      - {{ include "holdfast.roster" . }}
+  {{- include (print "holdfast.rules." $role) $ | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ $role }}
-  namespace: {{ include "holdfast.namespace" . }}
+  name: {{ $name }}
+  namespace: {{ include "holdfast.namespace" $ }}
   labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+    {{- include "holdfast.labels" $ | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" $) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ $role }}
+  name: {{ $name }}
 subjects:
-  - kind: ServiceAccount
-    name: {{ include "holdfast.writerAccount" . | quote }}
-    namespace: {{ include "holdfast.namespace" . }}
-{{- $reading := printf "%s-endpoints" (include "holdfast.fullname" .) }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: {{ $reading }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
-rules:
-  # Pods find each other without the caches of the cluster's DNS. The names of these objects are not known in advance.
-  - apiGroups: [discovery.k8s.io]
-    resources: [endpointslices]
-    verbs: [list, watch]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: {{ $reading }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: {{ $reading }}
-subjects:
-  {{- range list (include "holdfast.writerAccount" .) (include "holdfast.readerAccount" .) | compact }}
+  {{- range $accounts }}
   - kind: ServiceAccount
     name: {{ quote . }}
     namespace: {{ include "holdfast.namespace" $ }}

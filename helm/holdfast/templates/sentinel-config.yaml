@@ -1,4 +1,4 @@
-{{- if not (include "holdfast.isCluster" .) }}
+{{- if not .Values.cluster.enabled }}
 {{- $name := .Values.primaryName }}
 apiVersion: v1
 kind: ConfigMap
@@ -30,5 +30,8 @@ data:
     sentinel down-after-milliseconds {{ $name }} {{ int .Values.sentinel.downAfterMilliseconds }}
     sentinel failover-timeout {{ $name }} {{ int .Values.sentinel.failoverTimeoutMilliseconds }}
     sentinel parallel-syncs {{ $name }} {{ .Values.sentinel.parallelSyncs }}
-    {{- include "holdfast.directives" .Values.sentinel.config | nindent 4 | trimSuffix "\n    " }}
+    {{- if .Values.sentinel.anonymousDiscovery }}
+    anonymous-discovery yes
+    {{- end }}
+    {{- include "holdfast.directives" .Values.sentinel.config | nindent 4 }}
 {{- end }}

@@ -1,6 +1,6 @@
-{{- if not (include "holdfast.isCluster" .) }}
+{{- if not .Values.cluster.enabled }}
 {{- $sentinel := .Values.sentinel }}
-{{- $reader := include "holdfast.readerAccount" . }}
+{{- $part := dict "root" . "part" $sentinel "component" "sentinel" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -40,28 +40,16 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      {{- with $reader }}
-      serviceAccountName: {{ quote . }}
-      {{- end }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: 15
-      securityContext:
-        {{- include "holdfast.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
-        {{- end }}
-      {{- end }}
-      {{- include "holdfast.placement" (dict "root" . "part" $sentinel "component" "sentinel") | trim | nindent 6 }}
+      {{- include "holdfast.podSpec" $part | nindent 6 }}
+      {{- include "holdfast.placement" $part | trim | nindent 6 }}
       containers:
         - name: sentinel
-          image: {{ include "holdfast.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [node, /app/kubernetes/main.js, sentinel]
-          env:
-            {{- include "holdfast.environment" (dict "root" . "part" "sentinel") | nindent 12 }}
+          {{- include "holdfast.container" $part | nindent 10 }}
+            {{- include "holdfast.nodeEnvironment" . | nindent 12 }}
+            - name: HOLDFAST_FOUND_WITHIN_SECONDS
+              value: {{ int $sentinel.minReadySeconds | quote }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.sentinelDomain" . | quote }}
             - name: HOLDFAST_PORT
@@ -71,9 +59,6 @@ spec:
             {{- with include "holdfast.follows" . }}
             - name: HOLDFAST_FOLLOW
               value: {{ quote . }}
-            {{- end }}
-            {{- if $reader }}
-            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
             {{- end }}
             {{- with $sentinel.extraEnv }}
             {{- toYaml . | nindent 12 }}
@@ -111,19 +96,13 @@ spec:
             failureThreshold: {{ $sentinel.probes.readinessFailureThreshold }}
           resources:
             {{- toYaml $sentinel.resources | nindent 12 }}
-          securityContext:
-            {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: config
               mountPath: /etc/holdfast/config
               readOnly: true
-            {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
-            {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
-            {{- if $reader }}
-            {{- include "holdfast.tokenMount" . | nindent 12 }}
-            {{- end }}
+            {{- include "holdfast.mounts" $part | nindent 12 }}
             {{- if include "holdfast.needsTmp" $sentinel }}
             - name: tmp
               mountPath: /tmp
@@ -138,11 +117,7 @@ spec:
         - name: config
           configMap:
             name: {{ include "holdfast.fullname" . }}-sentinel
-        {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- if $reader }}
-        {{- include "holdfast.tokenVolume" . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.volumes" $part | nindent 8 }}
         {{- if include "holdfast.needsTmp" $sentinel }}
         - name: tmp
           emptyDir: {}

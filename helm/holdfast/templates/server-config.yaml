@@ -5,9 +5,12 @@
 {{- include "holdfast.refuse" (printf "server.config.%s: set server.%s instead" $name .) }}
 {{- end }}
 {{- end }}
-{{- include "holdfast.guardCache" . }}
+{{- /* With a manager, the pods replace what depends on `auto`. A container of an earlier image reads it as it is. */}}
+{{- $has := include "holdfast.has" . | fromJson }}
+{{- $isKnown := or $has (not (include "holdfast.isManaged" .)) }}
+{{- $maxmemory := and (include "holdfast.keptResources" . | fromJson) (int64 $has.maxmemory) | default (include "holdfast.maxmemory" .) }}
 {{- /* A running release keeps its save points. Only helm install and upgrade can see that it has some. */}}
-{{- $running := include "holdfast.runningConfig" . }}
+{{- $running := and $has (include "holdfast.installedConfig" .) | default "" }}
 {{- $unsaved := contains "\nappendonly yes\nsave \"\"\n" $running }}
 {{- $persistence := .Values.server.persistence }}
 {{- if and $unsaved $persistence.enabled (not $persistence.appendonly) }}
@@ -25,8 +28,11 @@ metadata:
 data:
   server.conf: |
     {{- include "holdfast.ports" (dict "root" . "part" "server" "port" .Values.server.port "control" .Values.server.controlPort) | nindent 4 }}
-    {{- if include "holdfast.isCluster" . }}
+    {{- if .Values.cluster.enabled }}
     {{- include "holdfast.nodeDirectives" . | nindent 4 }}
+    {{- if and (include "holdfast.hasProxy" .) (or $isKnown (kindIs "bool" .Values.proxy.enabled)) (not (hasKey .Values.server.config "cluster-require-full-coverage")) }}
+    cluster-require-full-coverage no
+    {{- end }}
     {{- else }}
     {{- if has (int .Values.server.primaryPort) (list (int .Values.server.port) (int .Values.server.controlPort)) }}
     {{- include "holdfast.refuse" (printf "server.primaryPort: %d is another port of the server, too" (int .Values.server.primaryPort)) }}
@@ -38,7 +44,7 @@ data:
     {{- if not .Values.auth.enabled }}
     protected-mode no
     {{- end }}
-    maxmemory {{ include "holdfast.maxmemory" . }}
+    maxmemory {{ $maxmemory }}
     maxmemory-policy {{ include "holdfast.maxmemoryPolicy" . }}
     {{- if .Values.cache }}
     cache-mode yes
@@ -46,35 +52,40 @@ data:
     save ""
     {{- else }}
     appendonly {{ ternary "yes" "no" .Values.server.persistence.appendonly }}
-    {{- if and $persistence.appendonly (not (hasKey (default dict .Values.server.config) "save")) (or $unsaved (not $running)) }}
+    {{- if and $persistence.appendonly (not (hasKey .Values.server.config "save")) (or $unsaved (not $running)) }}
     save ""
     {{- end }}
     appendfsync {{ .Values.server.persistence.appendfsync }}
     {{- end }}
-    {{- with include "holdfast.quorumWrites" . }}
+    {{- if not $isKnown }}
+    # The manager decides what `auto` means.
+    {{- end }}
+    {{- with and (or $isKnown (ne (toString .Values.server.quorumWrites) "auto")) (include "holdfast.quorumWrites" .) }}
     quorum-writes {{ . }}
     {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}
     quorum-min-servers 3
     {{- end }}
-    {{- if ne (include "holdfast.sharedConfig" .) "no" }}
+    {{- $sharing := include "holdfast.sharedConfig" . }}
+    {{- if and (or $isKnown (ne (toString .Values.server.sharedConfig) "auto")) (ne $sharing "no") }}
     shared-config yes
     shared-config-same-files yes
-    {{- if include "holdfast.usesNodeUser" . }}
+    {{- if and .Values.auth.enabled (eq $sharing "yes") }}
     masteruser holdfast-node
     {{- else if .Values.auth.enabled }}
     {{- /* The pod adds the Secret's password (cli/kubernetes/render.ts). */}}
     user holdfast-node on ~* &* +@all
     {{- end }}
     {{- end }}
-    {{- if include "holdfast.backupTo" . }}
+    {{- if .Values.backup.to }}
     {{- include "holdfast.backupDirectives" . | trim | nindent 4 }}
+    backup-buffer-size {{ include "holdfast.backupBufferBytes" $maxmemory }}
     {{- end }}
     repl-diskless-sync-delay 0
     busy-reply-threshold 25000
     tcp-backlog 4096
     shutdown-timeout {{ .Values.server.handoverSeconds }}
     shutdown-on-sigterm failover
-    {{- if not (include "holdfast.isCluster" .) }}
+    {{- if not .Values.cluster.enabled }}
     shutdown-successor {{ include "holdfast.firstServer" . }}
     {{- end }}
-    {{- include "holdfast.directives" .Values.server.config | nindent 4 | trimSuffix "\n    " }}
+    {{- include "holdfast.directives" .Values.server.config | nindent 4 }}

@@ -1,11 +1,10 @@
 {{- $server := .Values.server }}
-{{- $checksum := (include (print $.Template.BasePath "/server-config.yaml") . | fromYaml).data | toJson | sha256sum }}
+{{- $checksum := include "holdfast.serverChecksum" . }}
 {{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
 {{- $resources := include "holdfast.serverResources" . }}
 {{- range $shard := include "holdfast.shards" . | fromJsonArray }}
 {{- with $ }}
 {{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
-{{- $hasToken := or (not $shard) (include "holdfast.readerAccount" .) }}
 {{- if $shard }}
 ---
 {{- end }}
@@ -51,41 +50,27 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "holdfast.serviceAccount" . | quote }}
-      {{- if $hasToken }}
-      # The token is mounted below, where it is used.
-      {{- end }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
       terminationGracePeriodSeconds: {{ include "holdfast.grace" . }}
-      securityContext:
-        {{- include "holdfast.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
-        {{- end }}
-      {{- end }}
+      {{- include "holdfast.podSpec" $part | nindent 6 }}
       {{- include "holdfast.placement" $part | trim | nindent 6 }}
       containers:
         - name: server
-          image: {{ include "holdfast.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [node, /app/kubernetes/main.js, {{ if $shard }}cluster-node{{ else }}server{{ end }}]
-          env:
-            {{- include "holdfast.environment" (dict "root" . "part" "server") | nindent 12 }}
+          {{- include "holdfast.container" $part | nindent 10 }}
+            {{- include "holdfast.nodeEnvironment" . | nindent 12 }}
+            {{- with include "holdfast.limit" . | int64 }}
+            - name: HOLDFAST_MEMORY_LIMIT
+              value: {{ quote . }}
+            {{- end }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
             - name: HOLDFAST_PORT
               value: {{ $server.port | quote }}
-            {{- if $shard }}
-            - name: HOLDFAST_CLUSTER_SECRET_FILE
-              value: /etc/holdfast/bus/secret
-            {{- if eq (include "holdfast.endpointType" .) "hostname" }}
+            {{- if or (not $shard) (eq (include "holdfast.endpointType" .) "hostname") }}
             - name: HOLDFAST_FOUND_WITHIN_SECONDS
               value: {{ int $server.minReadySeconds | quote }}
             {{- end }}
-            {{- else }}
+            {{- if not $shard }}
             - name: HOLDFAST_ROLE_LABEL
               value: {{ include "holdfast.roleLabel" . }}
             - name: HOLDFAST_PRIMARY_PORT
@@ -96,10 +81,7 @@ spec:
               value: /etc/holdfast/members/servers
             {{- include "holdfast.rosterEnvironment" . | nindent 12 }}
             {{- end }}
-            {{- if $hasToken }}
-            {{- include "holdfast.apiEnvironment" . | nindent 12 }}
-            {{- end }}
-            {{- if include "holdfast.backupTo" . }}
+            {{- if .Values.backup.to }}
             {{- include "holdfast.backupEnvironment" . | trim | nindent 12 }}
             {{- end }}
             {{- if include "holdfast.follows" . }}
@@ -150,31 +132,23 @@ spec:
             failureThreshold: {{ $server.probes.readinessFailureThreshold }}
           resources:
             {{- $resources | nindent 12 }}
-          securityContext:
-            {{- toYaml .Values.securityContext | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: config
               mountPath: /etc/holdfast/config
               readOnly: true
-            {{- include "holdfast.authMount" . | trim | nindent 12 | trimSuffix "\n            " }}
-            {{- include "holdfast.usersMount" . | trim | nindent 12 | trimSuffix "\n            " }}
-            {{- if $shard }}
-            {{- include "holdfast.busMount" . | nindent 12 }}
-            {{- else }}
+            {{- include "holdfast.mounts" $part | nindent 12 }}
+            {{- if not $shard }}
             - name: holdfast-members
               mountPath: /etc/holdfast/members
               readOnly: true
-            {{- end }}
-            {{- if $hasToken }}
-            {{- include "holdfast.tokenMount" . | nindent 12 }}
             {{- end }}
             {{- if include "holdfast.needsTmp" $server }}
             - name: tmp
               mountPath: /tmp
             {{- end }}
-            {{- if include "holdfast.backupTo" . }}
+            {{- if .Values.backup.to }}
             {{- include "holdfast.backupMounts" . | trim | nindent 12 }}
             {{- end }}
             {{- if include "holdfast.follows" . }}
@@ -190,23 +164,17 @@ spec:
         - name: config
           configMap:
             name: {{ include "holdfast.serverConfigMap" . }}
-        {{- include "holdfast.authVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- include "holdfast.usersVolume" . | trim | nindent 8 | trimSuffix "\n        " }}
-        {{- if $shard }}
-        {{- include "holdfast.busVolume" . | nindent 8 }}
-        {{- else }}
+        {{- include "holdfast.volumes" $part | nindent 8 }}
+        {{- if not $shard }}
         - name: holdfast-members
           configMap:
             name: {{ include "holdfast.roster" . }}
-        {{- end }}
-        {{- if $hasToken }}
-        {{- include "holdfast.tokenVolume" . | nindent 8 }}
         {{- end }}
         {{- if include "holdfast.needsTmp" $server }}
         - name: tmp
           emptyDir: {}
         {{- end }}
-        {{- if include "holdfast.backupTo" . }}
+        {{- if .Values.backup.to }}
         {{- include "holdfast.backupVolumes" . | trim | nindent 8 }}
         {{- end }}
         {{- if include "holdfast.follows" . }}

@@ -3,7 +3,7 @@
 {{- $control := dict "server" .Values.server.controlPort "sentinel" .Values.sentinel.controlPort }}
 {{- /* Names of pods: known before they are ready, since pods find each other by them. */}}
 {{- $names := list (list "data" "server" "redis" .Values.server.port) }}
-{{- if not (include "holdfast.isCluster" .) }}
+{{- if not .Values.cluster.enabled }}
 {{- $names = append $names (list "sentinels" "sentinel" "sentinel" .Values.sentinel.port) }}
 {{- end }}
 {{- range $headless := $names }}
@@ -32,7 +32,7 @@ spec:
       port: {{ get $control (index $headless 1) }}
       targetPort: control
 {{- end }}
-{{- if include "holdfast.isCluster" . }}
+{{- if .Values.cluster.enabled }}
 ---
 # Any ready node: clients ask it for the others.
 apiVersion: v1

@@ -1,7 +1,7 @@
-{{- if .Values.tests.enabled }}
+{{- /* Only helm runs a test, and kubectl would apply it as a plain pod. */ -}}
+{{- if and (include "holdfast.seesCluster" .) .Values.tests.enabled }}
 {{- $name := include "holdfast.fullname" . }}
-{{- $domain := printf "%s.svc.%s" (include "holdfast.namespaceName" .) .Values.clusterDomain }}
-{{- $reader := include "holdfast.readerAccount" . }}
+{{- $part := dict "root" . "component" "check" "account" (ternary "server" "sentinel" .Values.cluster.enabled) }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -14,48 +14,24 @@ metadata:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  {{- with $reader }}
-  serviceAccountName: {{ quote . }}
-  {{- end }}
-  {{- include "holdfast.taskPod" . | nindent 2 }}
+  restartPolicy: Never
+  {{- include "holdfast.podSpec" $part | nindent 2 }}
+  {{- include "holdfast.taskPlacement" . | nindent 2 }}
   containers:
     - name: check
       command: [node, /app/kubernetes/main.js, check]
-      {{- include "holdfast.taskContainer" . | nindent 6 }}
-        {{- if include "holdfast.isCluster" . }}
-        - name: HOLDFAST_CLUSTER_SERVICE
-          value: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
-        {{- else }}
-        - name: HOLDFAST_PRIMARY_SERVICE
-          value: {{ $name }}-primary.{{ $domain }}:{{ .Values.services.primary.port }}
-        {{- if and .Values.services.replica.enabled (gt (int .Values.server.replicas) 1) }}
+      resources:
+        {{- toYaml (include "holdfast.taskValues" . | fromJson).resources | nindent 8 }}
+      {{- include "holdfast.container" $part | nindent 6 }}
+        {{- include "holdfast.expectedEnvironment" . | nindent 8 }}
+        {{- if and (not .Values.cluster.enabled) .Values.services.replica.enabled (gt (int .Values.server.replicas) 1) }}
         - name: HOLDFAST_REPLICA_SERVICE
-          value: {{ $name }}-replica.{{ $domain }}:{{ .Values.services.replica.port }}
-        {{- end }}
-        {{- end }}
-        {{- if include "holdfast.hasProxy" . }}
-        - name: HOLDFAST_PROXY_SERVICE
-          value: {{ include "holdfast.proxyHost" . }}:{{ .Values.services.proxy.port }}
-        {{- end }}
-        {{- with include "holdfast.quorumWrites" . }}
-        - name: HOLDFAST_QUORUM_WRITES
-          value: {{ . }}
+          value: {{ $name }}-replica.{{ include "holdfast.namespaceName" . }}.svc.{{ .Values.clusterDomain }}:{{ .Values.services.replica.port }}
         {{- end }}
         - name: HOLDFAST_CONTROL
           value: {{ include "holdfast.firstServerSet" . }}-0.{{ include "holdfast.dataDomain" . }}:{{ .Values.server.controlPort }}
-        {{- if .Values.auth.enabled }}
-        - name: HOLDFAST_CONTROL_TOKEN_FILE
-          value: /etc/holdfast/auth/control-token
-        {{- end }}
-        {{- if $reader }}
-        {{- include "holdfast.apiEnvironment" . | nindent 8 }}
-        {{- end }}
-      {{- with print (empty $reader | ternary "" (include "holdfast.tokenMount" .)) (include "holdfast.authMount" .) }}
       volumeMounts:
-        {{- trim . | nindent 8 }}
-      {{- end }}
-  {{- with print (empty $reader | ternary "" (include "holdfast.tokenVolume" .)) (include "holdfast.authVolume" .) }}
+        {{- include "holdfast.mounts" $part | nindent 8 }}
   volumes:
-    {{- trim . | nindent 4 }}
-  {{- end }}
+    {{- include "holdfast.volumes" $part | nindent 4 }}
 {{- end }}

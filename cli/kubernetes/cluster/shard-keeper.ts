@@ -1,9 +1,8 @@
 /**
- * `main.ts manager`: makes the cluster be what its StatefulSets say. It has no state. Each round asks the
+ * The manager's part that makes a cluster be what its StatefulSets say. It has no state. Each round asks the
  * Kubernetes API and all pods, and takes one step (next-step.ts) with the operations of `holdfast cluster`,
- * so it may be killed at any moment. /readyz is 200 while nothing is left to do, and otherwise says what.
+ * so it may be killed at any moment.
  */
-import { createServer } from 'node:http'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { addShard, create } from '../../cluster/grow.ts'
 import { replaceShard } from '../../cluster/lost-slots.ts'
@@ -14,7 +13,7 @@ import { removeNodes } from '../../cluster/shrink.ts'
 import { Connections } from '../../deployment/connections.ts'
 import type { Contact } from '../../deployment/model.ts'
 import { question } from '../../deployment/question.ts'
-import { nowMs, sleep } from '../../io/ports.ts'
+import { nowMs } from '../../io/ports.ts'
 import { asMistake, Mistake } from '../../mistake.ts'
 import { Operation, type OperationOptions, operate } from '../../operation/operation.ts'
 import { attempt } from '../../tools/failure.ts'
@@ -48,7 +47,7 @@ const TASKS: Partial<Record<Step['kind'], readonly [title: string, pending: stri
 
 type Log = (text: string) => void
 
-export class Manager {
+export class ShardKeeper {
   /** What is left to do, or what that waits for; null if nothing. */
   pending: string | null = 'The manager is starting.'
   private readonly env: NodeJS.ProcessEnv
@@ -241,16 +240,4 @@ export class Manager {
   private shortened(text: string): string {
     return text.replaceAll(`.${this.domain}:${this.port}`, '')
   }
-}
-
-/** Never resolves. */
-export async function manage(env: NodeJS.ProcessEnv, log: Log): Promise<void> {
-  const manager = new Manager(env, log)
-  const probes = createServer(({ url }, response) => {
-    const { pending } = manager
-    const status = url === '/healthz' ? 200 : url !== '/readyz' ? 404 : pending === null ? 200 : 503
-    response.writeHead(status, { 'content-type': 'text/plain' }).end(status === 503 ? `${pending}\n` : '')
-  })
-  probes.listen(requiredNumber(env, 'HOLDFAST_PROBE_PORT'), required(env, 'POD_IP'))
-  for (;;) await sleep(await manager.round())
 }

@@ -1,0 +1,77 @@
+/**
+ * Takes a proxy that has died with its node out of the Service, which Kubernetes does only after some 50 s.
+ * The other proxies do it, because the manager may have been on that node too.
+ *
+ * They evict the pod, which also brings its successor at once. A label would need the right to patch every
+ * pod of the namespace, since the names of proxies are not known in advance. The disruption budget keeps two
+ * proxies from evicting each other.
+ */
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Api } from './api.ts'
+import type { Endpoints } from './endpoints.ts'
+import { required, requiredNumber } from './pod.ts'
+
+const LOOK_EVERY_MS = 1000
+const MISSES_MAX = 4
+
+/** Counts the looks in a row that each proxy has missed. */
+export class Misses {
+  /** Only of those that have been reached: a network policy may keep the proxies apart. */
+  private counts = new Map<string, number>()
+
+  /** Returns the pods that count as dead. */
+  note(reached: ReadonlyMap<string, boolean>): string[] {
+    const counts = [...reached].flatMap(([pod, isReached]): [string, number][] => {
+      const before = this.counts.get(pod)
+      return isReached ? [[pod, 0]] : before === undefined ? [] : [[pod, before + 1]]
+    })
+    this.counts = new Map(counts)
+    return counts.filter(([, count]) => count >= MISSES_MAX).map(([pod]) => pod)
+  }
+}
+
+export async function watchOtherProxies(
+  env: NodeJS.ProcessEnv,
+  endpoints: Endpoints,
+  log: (text: string) => void,
+): Promise<never> {
+  const [api, misses] = [new Api(env), new Misses()]
+  const service = new URL(required(env, 'HOLDFAST_ANNOUNCE_URL')).hostname
+  const port = requiredNumber(env, 'HOLDFAST_PROBE_PORT')
+  const reachesServer = async (): Promise<boolean> => {
+    const servers = endpoints.of(endpoints.services[0]!) ?? []
+    const port = requiredNumber(env, 'HOLDFAST_SERVER_PORT')
+    return (await Promise.all(servers.map(({ address }) => isReached(address, port)))).includes(true)
+  }
+  for (let told = ''; ; ) {
+    const pause = sleep(LOOK_EVERY_MS, undefined, { ref: false })
+    const all = endpoints.of(service)?.filter(({ isReady }) => isReady) ?? []
+    const others = all.filter(({ pod }) => pod !== env.POD_NAME)
+    const looks = others.map(async ({ pod, address }) => [pod, await isReached(address, port)] as const)
+    const [dead] = misses.note(new Map(await Promise.all(looks)))
+    // This proxy must be in the Service, and must not be the one that is cut off.
+    if (dead !== undefined && others.length < all.length && (await reachesServer())) {
+      const line = await api.evict(required(env, 'POD_NAMESPACE'), dead).then(
+        () => `The proxy ${dead} cannot be reached, and is evicted`,
+        (error: Error) => `The proxy ${dead} cannot be reached, nor evicted: ${error.message}`,
+      )
+      if (line !== told) log((told = line))
+    }
+    await pause
+  }
+}
+
+/** The kernel answers for a process that is busy or gone, so only the loss of the node or its network fails. */
+async function isReached(host: string, port: number): Promise<boolean> {
+  const socket = connect({ host, port }).unref()
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(LOOK_EVERY_MS) })
+    return true
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED'
+  } finally {
+    socket.destroy()
+  }
+}

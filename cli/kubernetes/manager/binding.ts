@@ -1,0 +1,27 @@
+/** The keys of the binding Secret that follow from the state. The chart renders the others. */
+import type { Peer } from '../../../shared/io/net/conversation.ts'
+import type { State } from '../state/state.ts'
+import type { Wish } from './wish.ts'
+
+/** Null for a key that it must not have. */
+export function bindingOf(wish: Wish, state: State): Record<string, string | null> {
+  const { password, hasTls, certificate, usesProxy } = state
+  const login = password === '' ? '' : `default:${escaped(password)}@`
+  const uriOf = ({ host, port }: Peer): string => `${hasTls ? 'rediss' : 'redis'}://${login}${host}:${port}`
+  const entry = (usesProxy && wish.proxy) || wish.direct
+  return {
+    host: entry.host,
+    port: String(entry.port),
+    uri: uriOf(entry),
+    clusterUri: wish.memory.isCluster ? uriOf(wish.direct) : null,
+    password: password || null,
+    tls: hasTls ? 'true' : null,
+    caData: hasTls ? certificate!.ca : null,
+  }
+}
+
+/** As the chart's `urlquery` does it, so that the URL of an existing release keeps its bytes. */
+function escaped(text: string): string {
+  const hexOf = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
+  return encodeURIComponent(text).replace(/[!'()*]/g, hexOf)
+}

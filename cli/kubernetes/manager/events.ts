@@ -1,0 +1,87 @@
+/** Kubernetes events: what the manager does and refuses, and the entries of the deployment's journal. */
+import { hash } from 'node:crypto'
+import type { JournalEntry } from '../../../shared/journal/entry.ts'
+import { Journal } from '../../../shared/journal/journal.ts'
+import type { Connections } from '../../deployment/connections.ts'
+import type { Deployment } from '../../deployment/model.ts'
+import { addCopies, type Copy } from '../../tools/journal-copies.ts'
+import type { Api } from '../api.ts'
+
+/** Kubernetes forgets an event after an hour, so a warning that still holds is repeated. */
+const REPEAT_MS = 1_800_000
+/** A manager that starts posts no older entries. */
+const ENTRY_AGE_MS = 600_000
+const MESSAGE_MAX = 1024
+
+export class Events {
+  private readonly api: Pick<Api, 'ask'>
+  private readonly namespace: string
+  private readonly name: string
+  private readonly log: (text: string) => void
+  private warned = new Map<string, number>()
+  private mirrored = new Set<string>()
+
+  /** @param name of the manager's Deployment, to which the events belong */
+  constructor(api: Pick<Api, 'ask'>, namespace: string, name: string, log: (text: string) => void) {
+    this.api = api
+    this.namespace = namespace
+    this.name = name
+    this.log = log
+  }
+
+  async tell(message: string): Promise<void> {
+    this.log(message)
+    await this.post('Normal', 'Changing', message)
+  }
+
+  /** @param messages all that hold now */
+  async warn(messages: readonly string[]): Promise<void> {
+    const due = messages.filter(message => Date.now() - (this.warned.get(message) ?? 0) > REPEAT_MS)
+    this.warned = new Map(
+      messages.map(each => [each, due.includes(each) ? Date.now() : this.warned.get(each)!]),
+    )
+    for (const message of due) await this.post('Warning', 'ChangeBlocked', message)
+  }
+
+  async mirrorJournal(connections: Connections, deployment: Deployment): Promise<void> {
+    const [journal, copies] = [new Journal(), new Map<string, Copy>()]
+    addCopies(connections, deployment, copies)
+    await Promise.all(copies.values().map(copy => copy.readInto(journal)))
+    const posted = new Set<string>()
+    for (const entry of journal.entries.filter(({ at }) => Date.now() - Date.parse(at) < ENTRY_AGE_MS))
+      if (this.mirrored.has(entry.id) || (await this.mirror(entry))) posted.add(entry.id)
+    this.mirrored = posted
+  }
+
+  /** The name follows from the entry, so that the next manager does not post it again. */
+  private mirror({ id, kind, condition, severity, text, at }: JournalEntry): Promise<boolean> {
+    const words = condition ? `${condition.code}${condition.state === 'ended' ? '-ended' : ''}` : kind
+    const reason = words.replace(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase())
+    return this.post(severity === 'info' ? 'Normal' : 'Warning', reason, text, id, at)
+  }
+
+  private post(
+    type: string,
+    reason: string,
+    message: string,
+    id: string = crypto.randomUUID(),
+    at: string = new Date().toISOString(),
+  ): Promise<boolean> {
+    const { name, namespace } = this
+    const event = {
+      metadata: { name: `${name}.${hash('sha1', id).slice(0, 16)}` },
+      involvedObject: { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name },
+      source: { component: 'holdfast' },
+      type,
+      reason,
+      message: message.slice(0, MESSAGE_MAX),
+      firstTimestamp: at,
+      lastTimestamp: at,
+      count: 1,
+    }
+    return this.api.ask('POST', `/api/v1/namespaces/${namespace}/events`, event).then(
+      () => true,
+      (error: Error) => error.message.startsWith('409'),
+    )
+  }
+}

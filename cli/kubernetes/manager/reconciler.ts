@@ -1,0 +1,212 @@
+/**
+ * The manager's part that takes a release to what its values and Secrets ask for. It keeps what it has
+ * reached in the state, and nothing else of weight, so it may be killed at any moment.
+ */
+import { Connections } from '../../deployment/connections.ts'
+import { serversOf } from '../../deployment/model.ts'
+import { survey } from '../../deployment/survey.ts'
+import { releaseTarget } from '../access.ts'
+import { Api } from '../api.ts'
+import { infoOf } from '../contact.ts'
+import { Roster } from '../members/roster.ts'
+import { readCredentials, required, requiredNumber } from '../pod.ts'
+import { type Secret, Secrets } from '../secrets.ts'
+import { putInForce } from '../state/in-force.ts'
+import { needsOf } from '../state/memory.ts'
+import { changeOfFixed, STATE_KEY, type State, VOLUME_KEY } from '../state/state.ts'
+import { bindingOf } from './binding.ts'
+import { askEarlierServer, hadProxy } from './earlier-chart.ts'
+import { Events } from './events.ts'
+import { firstState, pastOf } from './first-state.ts'
+import { type Next, nextState, refusalsOf } from './next-state.ts'
+import { Placement } from './placement.ts'
+import { Rotation } from './rotation.ts'
+import { Sources, type Wanted } from './sources.ts'
+import type { Wish } from './wish.ts'
+import { type ReleasePod, readWorkloads, type Workloads } from './workloads.ts'
+
+const PAUSE_MS = { working: 0, waiting: 1000, resting: 3000 }
+const SURVEY_EVERY_MS = 10_000
+/** A step that fails for this long is worth a warning. Most wait only for a pod. */
+const BLOCKED_MS = 60_000
+
+export class Reconciler {
+  /** What is left to do, or what that waits for; null if nothing. */
+  pending: string | null = 'The manager is starting.'
+  /** Whether the environment has the logins of the release. */
+  hasState = false
+  private readonly env: NodeJS.ProcessEnv
+  private readonly log: (text: string) => void
+  private readonly namespace: string
+  private readonly api: Api
+  private readonly secrets: Secrets
+  private readonly sources: Sources
+  private readonly events: Events
+  private readonly rotation: Rotation
+  private readonly placement = new Placement()
+  /** When the first server said what its volume has. */
+  private heardAt: number | null = null
+  private needs: State['needs'] | null = null
+  private failingSince: number | null = null
+  private warnings: readonly string[] = []
+
+  constructor(env: NodeJS.ProcessEnv, log: (text: string) => void) {
+    const name = required(env, 'HOLDFAST_FULLNAME')
+    this.env = env
+    this.log = log
+    this.namespace = required(env, 'POD_NAMESPACE')
+    this.api = new Api(env)
+    this.secrets = new Secrets(this.api, this.namespace)
+    this.sources = new Sources(this.secrets, name, this.namespace)
+    this.events = new Events(this.api, this.namespace, `${name}-manager`, log)
+    this.rotation = new Rotation(env)
+  }
+
+  /** Returns the pause before the next one. */
+  async round(): Promise<number> {
+    const before = this.pending
+    const pauseMs = await this.act().catch((error: Error) => this.wait(error.message))
+    if (this.pending !== before)
+      this.log(this.pending ? `Waiting: ${this.pending}` : 'Nothing is left to do.')
+    await this.events.warn(this.warnings)
+    return pauseMs
+  }
+
+  /** Apart from the rounds, because a dead node delays a survey, and must not delay a new password. */
+  async observe(): Promise<number> {
+    if (!this.hasState) return PAUSE_MS.waiting
+    const look = async (connections: Connections): Promise<void> => {
+      const deployment = await survey(connections)
+      const infos = serversOf(deployment).flatMap(({ fields }) => (fields?.used_memory ? [fields] : []))
+      const used = infos.map(info => Number(info.used_memory) - Number(info.mem_not_counted_for_evict ?? 0))
+      if (infos.length > 0)
+        this.needs = needsOf(Math.max(...used), infos[0]!.maxmemory_policy !== 'noeviction')
+      await this.events.mirrorJournal(connections, deployment)
+    }
+    await Connections.with(releaseTarget(this.env), look).catch(() => {})
+    return SURVEY_EVERY_MS
+  }
+
+  private wait(why: string | null): number {
+    this.pending = why
+    return why === null ? PAUSE_MS.resting : PAUSE_MS.waiting
+  }
+
+  private async act(): Promise<number> {
+    const { data, mark } = await new Roster(this.env).read()
+    if (!data?.wish) return this.wait('The manifests are those of a chart without this manager.')
+    const wish: Wish = JSON.parse(data.wish)
+    const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
+    if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
+    const workloads = await readWorkloads(this.api, this.namespace, wish)
+    if (!secret.data[STATE_KEY]) return this.begin(wish, secret, workloads)
+    const state: State = JSON.parse(secret.data[STATE_KEY])
+    this.heardAt = null
+    putInForce(this.env, state)
+    this.hasState = true
+    const isServing = state.stage === 'serving'
+    this.warnings = isServing ? refusalsOf(state, wish) : []
+    if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
+    const wanted = await this.sources.read(wish, state)
+    this.warnings = [...this.warnings, ...wanted.problems]
+    await this.fillBinding(wish, state)
+    const hasServed = mark === 'set' || workloads.pods.some(pod => pod.component === 'server' && pod.isReady)
+    const next = isServing
+      ? await this.advance({ ...state, needs: this.needs ?? state.needs }, wish, wanted, workloads)
+      : beforeServing(state, wish, wanted, hasServed)
+    if (await this.write(secret, state, next.state)) {
+      for (const step of next.steps) await this.events.tell(step)
+      return PAUSE_MS.working
+    }
+    if (isServing && workloads.rollout === null) await this.evictOne(state, wish, workloads.pods)
+    return this.wait(this.warnings[0] ?? next.waits)
+  }
+
+  private async advance(state: State, wish: Wish, wanted: Wanted, workloads: Workloads): Promise<Next> {
+    const next = nextState(state, wish, wanted, workloads)
+    if (wish.auth === null || next.steps.length > 0) return next
+    const password = wanted.password ?? state.rotation?.passwords.at(-1) ?? state.password
+    try {
+      const oldMs = wish.auth.oldPasswordSeconds * 1000
+      const rotated = await this.rotation.next(next.state, password, oldMs, workloads.pods)
+      this.failingSince = null
+      return rotated ?? next
+    } catch (error) {
+      const waits = `The rotation of the password waits. ${(error as Error).message}`
+      this.failingSince ??= Date.now()
+      if (Date.now() - this.failingSince > BLOCKED_MS) this.warnings = [...this.warnings, waits]
+      return { ...next, waits }
+    }
+  }
+
+  private async begin(wish: Wish, secret: Secret, { pods }: Workloads): Promise<number> {
+    const said = Object.entries(secret.data).filter(([key]) => key.startsWith(VOLUME_KEY))
+    const volumes = new Map(said.map(([key, text]) => [key.slice(VOLUME_KEY.length), JSON.parse(text)]))
+    if (volumes.size > 0) this.heardAt ??= Date.now()
+    const running = await askEarlierServer(this.env, await this.sources.read(wish, 'unknown'), pods)
+    const past = pastOf(
+      wish,
+      volumes,
+      running?.found ?? null,
+      pods,
+      Date.now() - (this.heardAt ?? Date.now()),
+    )
+    if (typeof past === 'string') return this.wait(past)
+    const wanted = await this.sources.read(wish, past.found)
+    this.warnings = wanted.problems
+    const state = firstState(wish, wanted, past, await hadProxy(this.env, this.api, wish, pods))
+    if (state === null) return this.wait(wanted.problems[0] ?? 'A Secret has only a newline under its key.')
+    await this.write(secret, null, { ...state, needs: running?.needs ?? state.needs })
+    const { quorumWrites, sharedConfig, proxy } = state.modes
+    const modes = `quorumWrites=${quorumWrites}, sharedConfig=${sharedConfig} and proxy.enabled=${proxy}`
+    await this.events.tell(
+      `The release ${past.found === null ? 'is new, and gets' : 'goes on with'} ${modes}.`,
+    )
+    return PAUSE_MS.working
+  }
+
+  /** Returns whether it has changed. */
+  private async write(secret: Secret, before: State | null, state: State): Promise<boolean> {
+    const textOf = (each: State | null): string => JSON.stringify({ ...each, writtenAt: 0 })
+    if (textOf(before) === textOf(state)) return false
+    const others = Object.keys(secret.data).map(key => [key, null])
+    const text = JSON.stringify({ ...state, writtenAt: Date.now() })
+    await this.secrets.patch(secret, { ...Object.fromEntries(others), [STATE_KEY]: text })
+    return true
+  }
+
+  private async fillBinding(wish: Wish, state: State): Promise<void> {
+    const secret = wish.binding === '' ? null : await this.secrets.read(wish.binding)
+    if (secret !== null) await this.secrets.patch(secret, bindingOf(wish, state))
+  }
+
+  /** All servers and sentinels are ready. A primary is the last choice, although it would hand over. */
+  private async evictOne(state: State, wish: Wish, pods: readonly ReleasePod[]): Promise<void> {
+    const outdated = pods.filter(
+      pod => state.outdated.includes(pod.uid) && wish.evicted.includes(pod.component),
+    )
+    const used = pods.filter(({ component }) => component !== 'proxy' || state.usesProxy)
+    if (outdated.length === 0 && used.some(({ isReady }) => !isReady)) return
+    const due =
+      outdated.length > 0
+        ? { why: '', pods: outdated }
+        : this.placement.due(wish.spreads, state.places, used, Date.now())
+    if (due === null) return
+    const { env } = this
+    const isPrimary = async ({ component, name }: ReleasePod): Promise<boolean> => {
+      const peer = { host: `${name}.${env.HOLDFAST_DOMAIN}`, port: requiredNumber(env, 'HOLDFAST_PORT') }
+      return component === 'server' && (await infoOf(readCredentials(env), peer)).role === 'master'
+    }
+    const roles = await Promise.all(due.pods.map(isPrimary))
+    const { name } = due.pods.findLast((_, at) => !roles[at]) ?? due.pods[0]!
+    await this.api.evict(this.namespace, name)
+    await this.events.tell(`${due.why} ${name} is replaced.`.trimStart())
+  }
+}
+
+/** Until a server has served, the state follows the values at once, and the pods start again by it. */
+function beforeServing(state: State, wish: Wish, wanted: Wanted, hasServed: boolean): Next {
+  const past = { found: state.stage === 'new' ? null : state, isServing: false }
+  const next = hasServed ? { ...state, stage: 'serving' as const } : firstState(wish, wanted, past, false)
+  return { state: next ?? state, steps: [], waits: 'No server is ready yet.' }
+}

@@ -1,0 +1,160 @@
+/**
+ * Makes a pod run by the state. It holds the pod back until there is a state that its own values agree with,
+ * which stops a harmful rollout at the first pod. Afterwards it passes on what a process can take while it
+ * runs: logins, the control token, certificates, and a switch of TLS.
+ */
+import { subscribe } from 'node:diagnostics_channel'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { readEdited } from '../../../shared/io/disk/config-files.ts'
+import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-news.ts'
+import { ANSWER_MS, contact } from '../contact.ts'
+import { type Credentials, readCredentials, required, requiredNumber } from '../pod.ts'
+import {
+  type OwnValues,
+  pairsOf,
+  sentinelDirectives,
+  serverDirectives,
+  transportOf,
+  withDirectives,
+} from './directives.ts'
+import { followState } from './follower.ts'
+import { putFile, putInForce, runPath } from './in-force.ts'
+import { lackOfMemory } from './memory.ts'
+import { changeOfFixed, type State } from './state.ts'
+import { FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
+
+const LOOK_EVERY_MS = 100
+/** After a switch of TLS, the proxies have this long to get the replies to their last requests. */
+const OLD_CONNECTIONS_MS = 2000
+
+type Log = (text: string) => void
+/** A `task` ends by itself. */
+export type Part = 'server' | 'sentinel' | 'proxy' | 'task'
+
+export class Agent {
+  /** Set when the pod has become its server, sentinel or proxy. */
+  hasStarted = false
+  private readonly env: NodeJS.ProcessEnv
+  private readonly part: Part
+  private readonly log: Log
+  /** The environment as the chart has set it. */
+  private readonly given: NodeJS.ProcessEnv
+  private readonly args = process.argv.slice(1)
+  private readonly own: OwnValues
+  private latest: State | null = null
+  /** Null while the pod is held back. */
+  private state: State | null = null
+
+  constructor(env: NodeJS.ProcessEnv, part: Part, log: Log) {
+    this.env = env
+    this.part = part
+    this.log = log
+    this.given = { ...env }
+    this.own = JSON.parse(required(env, 'HOLDFAST_VALUES'))
+  }
+
+  /** Resolves when the pod may start. */
+  async begin(): Promise<void> {
+    const { env, given, log } = this
+    const volume = this.part === 'server' ? () => foundOnVolume(given) : null
+    void followState(given, { volume, hear: state => this.hear(state), log })
+    for (let told = '', looks = 0; this.obstacle() !== null; await sleep(LOOK_EVERY_MS)) {
+      if (++looks > 10 && this.obstacle() !== told) log(`This pod waits: ${(told = this.obstacle()!)}`)
+    }
+    this.apply(this.latest!)
+    if (given.HOLDFAST_CONFIG) {
+      env.HOLDFAST_CONFIG = runPath(env, 'chart.conf')
+      putFile(env.HOLDFAST_CONFIG, latin1Bytes(this.configOf(this.state!)))
+    }
+    subscribe(TOKEN_CHANNEL, news => {
+      ;(news as TokenNews).token = this.state!.controlToken
+    })
+  }
+
+  /** The arguments of a proxy that overrule the chart's. */
+  transportArgs(): string[] {
+    return this.transport(this.state!).flatMap(([name, value]) => [`--${name}`, value])
+  }
+
+  private obstacle(): string | null {
+    const { latest: state, own, given } = this
+    const manager = `"kubectl logs --namespace ${given.POD_NAMESPACE} deployment/${given.HOLDFAST_FULLNAME}-manager"`
+    if (state === null) return `the manager has not filled the Secret ${given.HOLDFAST_STATE}; see ${manager}`
+    if (own.hasControlTls && state.certificate === null) return `there is no certificate yet; see ${manager}`
+    return changeOfFixed(state, own.fixed) ?? (own.memory ? lackOfMemory(own.memory, state) : null)
+  }
+
+  private transport(state: State): [string, string][] {
+    const { env, own } = this
+    return pairsOf(transportOf(state, own, requiredNumber(env, 'HOLDFAST_PORT'), runPath(env, 'tls')))
+  }
+
+  private configOf(state: State): string {
+    const { given, own, part } = this
+    const directives = {
+      ...transportOf(state, own, requiredNumber(given, 'HOLDFAST_PORT'), runPath(given, 'tls')),
+      'control-tls': own.hasControlTls ? 'yes' : undefined,
+      ...(part === 'server'
+        ? serverDirectives(state, own)
+        : sentinelDirectives(state, required(given, 'HOLDFAST_PRIMARY_NAME'))),
+    }
+    return `${FROM_STATE}\n${withDirectives(readEdited(given.HOLDFAST_CONFIG!), directives)}`
+  }
+
+  private apply(state: State): void {
+    const { env } = this
+    this.state = state
+    putInForce(env, state)
+    if (this.part === 'proxy')
+      Object.assign(env, { HOLDFAST_PASSWORD: state.password, HOLDFAST_USER: env.HOLDFAST_SERVER_USER })
+    if (this.part !== 'server') return
+    try {
+      keepCopy(env, state)
+    } catch (error) {
+      this.log((error as Error).message)
+    }
+  }
+
+  private hear(state: State): void {
+    const before = this.state
+    this.latest = state
+    if (before === null) return
+    const login = readCredentials(this.env)
+    this.apply(state)
+    if (this.part === 'task' || startOf(before) === startOf(state)) return
+    const switches = before.hasTls !== state.hasTls
+    if (!this.hasStarted || state.stage !== 'serving' || (switches && this.part !== 'server')) this.restart()
+    else if (switches) {
+      this.switchServer(state, login).catch((error: Error) => {
+        this.log(`The server cannot switch while it runs: ${error.message}`)
+        this.restart()
+      })
+    }
+  }
+
+  /** Connections outlast the change of their port, so they are closed, and come back by the new transport. */
+  private async switchServer(state: State, login: Credentials): Promise<void> {
+    const own = { host: required(this.env, 'POD_IP'), port: requiredNumber(this.env, 'HOLDFAST_PORT') }
+    using server = await contact(login, 'server', own, ANSWER_MS.patient)
+    await server.ask('CONFIG', 'SET', ...this.transport(state).flat())
+    const ids = [...String(await server.ask('CLIENT', 'LIST')).matchAll(/^id=(\d+) /gm)].map(([, id]) => id!)
+    this.log(`TLS is switched ${state.hasTls ? 'on' : 'off'}`)
+    await sleep(OLD_CONNECTIONS_MS)
+    await server.ask('CLIENT', 'KILL', 'ID', ...ids)
+  }
+
+  /** The process ends as it would for Kubernetes, and then starts again in the same container. */
+  private restart(): void {
+    this.log('The state of the release has changed, so this process starts again')
+    const { execPath } = process
+    process.once('exit', () => process.execve!(execPath, [execPath, ...this.args], this.given))
+    process.kill(process.pid, 'SIGTERM')
+  }
+}
+
+/** What a process takes from the state at its start. */
+function startOf(state: State): string {
+  const { modes, sharing, maxmemory, password, rotation, busSecret, hasTls } = state
+  return JSON.stringify([modes, sharing, maxmemory, password, rotation?.passwords, busSecret, hasTls])
+}

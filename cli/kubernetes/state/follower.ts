@@ -1,0 +1,63 @@
+/**
+ * A pod's copy of the state. It comes from the API; while that fails, from the pod's last copy or from the
+ * mounted Secret, whichever is newer. So a pod starts without the manager, and without the API.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Api } from '../api.ts'
+import { required } from '../pod.ts'
+import { type Secret, Secrets } from '../secrets.ts'
+import { runPath, stateAt } from './in-force.ts'
+import { type Found, STATE_KEY, type State, VOLUME_KEY } from './state.ts'
+
+const RETRY_MS = { first: 250, most: 5000 }
+/** How long a starting pod waits for the API before it takes a copy. */
+const FIRST_ANSWER_MS = 5000
+
+interface FollowerOptions {
+  /** Only a server may write: it puts back a state that was wiped, or says what its volume has. */
+  readonly volume: (() => Found | null) | null
+  readonly hear: (state: State) => void
+  readonly log: (text: string) => void
+}
+
+/** Goes on for the life of the process, which it does not prolong. */
+export async function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): Promise<void> {
+  const { volume, hear, log } = options
+  const name = required(env, 'HOLDFAST_STATE')
+  let last: State | null = null
+  const take = (state: State | null): void => {
+    if (state === null || JSON.stringify(state) === JSON.stringify(last)) return
+    last = state
+    hear(state)
+  }
+  const takeCopy = (): void => {
+    const copies = [runPath(env, STATE_KEY), required(env, 'HOLDFAST_STATE_FILE')].flatMap(
+      path => stateAt(path) ?? [],
+    )
+    take(copies.sort((a, b) => b.writtenAt - a.writtenAt)[0] ?? null)
+  }
+  const secrets = new Secrets(new Api(env), required(env, 'POD_NAMESPACE'))
+  const mend = (secret: Secret): Promise<void> =>
+    last === null
+      ? secrets.patch(secret, { [VOLUME_KEY + env.POD_NAME]: JSON.stringify(volume!()) })
+      : secrets.patch(secret, { [STATE_KEY]: JSON.stringify(last) })
+  const slow = setTimeout(takeCopy, FIRST_ANSWER_MS).unref()
+  const heard = (secret: Secret | null): void => {
+    clearTimeout(slow)
+    const text = secret?.data[STATE_KEY]
+    if (text) return take(JSON.parse(text))
+    takeCopy()
+    // After a conflict the watch tells of the other change, and after any other failure it is read again.
+    if (secret !== null && volume !== null) mend(secret).catch(() => {})
+  }
+  for (let failures = 0; ; ) {
+    try {
+      await secrets.watch(name, heard)
+      failures = 0
+    } catch (error) {
+      if (failures++ === 0) log(`The Secret ${name} cannot be read: ${(error as Error).message}`)
+      takeCopy()
+    }
+    await sleep(Math.min(RETRY_MS.first * 2 ** failures, RETRY_MS.most), undefined, { ref: false })
+  }
+}

@@ -1,0 +1,68 @@
+/** The `maxmemory` of a release's servers, and whether their data fits into a smaller one. */
+import type { State } from './state.ts'
+
+const MIB = 2 ** 20
+/** What a server takes without data. */
+const RUNTIME = 128 * MIB
+const BUSY_RUNTIME_MIB = 176
+/** For subscribers behind a proxy, and for the archiver beside its buffer. */
+const MESSAGES_MIB = 64
+const ARCHIVER_MIB = 64
+/** A full server uses this many times its `maxmemory`. */
+const OVERHEAD = 1.15
+
+/** What the chart says of a server's memory, in bytes. */
+export interface Memory {
+  /** 0 for none. */
+  readonly limit: number
+  /** The value, or three quarters of what the limit leaves. */
+  readonly maxmemory: number
+  readonly isComputed: boolean
+  readonly hasBackups: boolean
+  readonly isCluster: boolean
+}
+
+export function backupBufferOf(maxmemory: number): number {
+  return Math.min(Math.max(Math.floor((maxmemory || 2 ** 30) / 8), 8 * MIB), 128 * MIB)
+}
+
+/**
+ * A computed `maxmemory` gives up as much as half, so that proxies and backups have room within the limit.
+ * It gives up nothing of what the release has had, so that no upgrade evicts keys or refuses writes.
+ * @param had 0 for a new release
+ */
+export function maxmemoryOf(memory: Memory, hasProxy: boolean, had: number): number {
+  const { limit, maxmemory: usual, isComputed, hasBackups, isCluster } = memory
+  const room = Math.floor(limit / MIB) - BUSY_RUNTIME_MIB - MESSAGES_MIB
+  if (!isComputed || room <= 0) return usual
+  const whole = (mebibytes: number): number => Math.floor(mebibytes) * MIB
+  let least = hasProxy && !isCluster ? Math.max(whole(room / OVERHEAD), Math.floor(usual / 2)) : usual
+  const left = room - ARCHIVER_MIB
+  // The buffer is an eighth of maxmemory, from 8 to 128 MiB.
+  const beside = whole(
+    Math.max(Math.min(left / (OVERHEAD + 1 / 8), (left - 8) / OVERHEAD), (left - 128) / OVERHEAD),
+  )
+  if (hasBackups && 2 * beside >= usual) least = Math.min(least, beside)
+  return Math.min(Math.max(least, had), usual)
+}
+
+/** Rounded up to two significant digits of MiB, so that the state is not written for each key. */
+export function needsOf(usedBytes: number, evicts: boolean): State['needs'] {
+  const mebibytes = usedBytes / MIB
+  const step = 10 ** Math.max(0, Math.floor(Math.log10(mebibytes)) - 1)
+  const used = Math.ceil(mebibytes / step) * step * MIB
+  return { maxmemory: evicts ? 0 : used, limit: used + RUNTIME }
+}
+
+/** Why the servers cannot have that memory, or null. The chart refuses the same, where it sees the state. */
+export function lackOfMemory(memory: Memory, state: State): string | null {
+  const { needs, maxmemory: had } = state
+  const maxmemory = maxmemoryOf(memory, state.modes.proxy, had)
+  if (maxmemory === 0 || (had > 0 && maxmemory >= had)) return null
+  if (maxmemory >= needs.maxmemory && (memory.limit === 0 || memory.limit >= needs.limit)) return null
+  const [data, given] = [needs.limit - RUNTIME, maxmemory].map(bytes => `${Math.round(bytes / MIB)} MiB`)
+  return (
+    `the servers hold ${data}, which do not fit into a maxmemory of ${given}. Raise server.maxmemory or ` +
+    'server.resources.limits.memory again, or delete keys'
+  )
+}

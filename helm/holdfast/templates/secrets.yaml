@@ -1,0 +1,123 @@
+{{- /*
+What the chart has generated for one of its Secrets, as JSON; takes the root and the name. An upgrade removes the keys
+that the new manifest lacks, so they stay in it until the state has them, from where the manager puts them back.
+*/ -}}
+{{- define "holdfast.generated" -}}
+{{- if and (include "holdfast.isManaged" .root) (include "holdfast.state" .root | fromJson) -}}
+{}
+{{- else -}}
+{{- include "holdfast.liveData" (dict "root" .root "kind" "Secret" "name" .name) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+A text of the Secret `name` under `key`, base64: the `given` one, else the generated one. Without a manager, helm makes
+it once, and a rendering that does not see the cluster derives it from the password, with `purpose`. Else it is empty.
+*/ -}}
+{{- define "holdfast.secret64" -}}
+{{- $root := .root -}}
+{{- $text := get (include "holdfast.generated" . | fromJson) .key -}}
+{{- if include "holdfast.isManaged" $root -}}
+{{- $text = b64enc .given | default $text -}}
+{{- else if and $text .given (ne $text (b64enc .given)) (ne .purpose "bus") -}}
+{{- include "holdfast.refuse" (printf "%s: the Secret %s has another one, which pods and applications use. docs/kubernetes.md tells how to change it with Roles of your own" .value .name) -}}
+{{- else if or .given $text -}}
+{{- $text = b64enc .given | default $text -}}
+{{- else if include "holdfast.seesCluster" $root -}}
+{{- $text = randAlphaNum 32 | b64enc -}}
+{{- $_ := set (get $root.Values.rbac (print "Secret/" .name)) .key $text -}}
+{{- else if and .purpose $root.Values.auth.enabled $root.Values.auth.password -}}
+{{- $text = printf "%s %s" .purpose (b64enc $root.Values.auth.password) | sha256sum | trunc 32 | b64enc -}}
+{{- end -}}
+{{- $text -}}
+{{- end -}}
+
+{{- /* The data of a Secret of the user's as JSON, if it can be read; takes the root, the value, the name and its keys. */ -}}
+{{- define "holdfast.usersData" -}}
+{{- $data := include "holdfast.liveData" (dict "root" .root "kind" "Secret" "name" .name) | fromJson -}}
+{{- range .keys -}}
+{{- if and $data (not (get $data .)) -}}
+{{- include "holdfast.refuse" (printf "%s: the Secret %s has no key %s, only %s" $.value $.name . (keys $data | sortAlpha | join ", ")) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $data -}}
+{{- end -}}
+
+{{- define "holdfast.authData" -}}
+{{- $auth := .Values.auth -}}
+{{- $own := dict "root" . "name" (include "holdfast.authSecret" .) -}}
+{{- $token := include "holdfast.tokenKey" . -}}
+{{- if not $auth.enabled -}}
+{}
+{{- else if $auth.existingSecret -}}
+{{- include "holdfast.usersData" (merge (dict "value" "auth.existingSecret" "keys" (list $auth.secretKey $token)) $own) -}}
+{{- else -}}
+{{- $data := dict $token (include "holdfast.secret64" (merge (dict "key" $token "given" $auth.controlToken "value" "auth.controlToken" "purpose" "control") $own)) -}}
+{{- include "holdfast.secret64" (merge (dict "key" $auth.secretKey "given" $auth.password "value" "auth.password" "purpose" "") $own) | set $data $auth.secretKey | toJson -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Without a manager, helm makes a CA and a certificate once. */ -}}
+{{- define "holdfast.tlsData" -}}
+{{- $name := include "holdfast.tlsSecret" . -}}
+{{- if not .Values.tls.enabled -}}
+{}
+{{- else if .Values.tls.existingSecret -}}
+{{- include "holdfast.usersData" (dict "root" . "value" "tls.existingSecret" "name" $name "keys" (list "tls.crt" "tls.key" "ca.crt")) -}}
+{{- else -}}
+{{- if not (or (include "holdfast.isManaged" .) (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) (include "holdfast.seesCluster" . | empty)) -}}
+{{- $ca := genCA (printf "%s of %s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .)) 3650 -}}
+{{- $own := genSignedCert (include "holdfast.fullname" .) (prepend .Values.tls.extraAddresses "127.0.0.1") (include "holdfast.tlsNames" . | fromJsonArray) 3650 $ca -}}
+{{- $_ := dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $own.Cert) "tls.key" (b64enc $own.Key) | set .Values.rbac (print "Secret/" $name) -}}
+{{- end -}}
+{{- include "holdfast.generated" (dict "root" . "name" $name) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The data of each Secret of the chart's, by its name. */ -}}
+{{- $secrets := dict -}}
+{{- $auth := include "holdfast.authData" . | fromJson -}}
+{{- $tls := include "holdfast.tlsData" . | fromJson -}}
+{{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}{{ $_ := set $secrets (include "holdfast.authSecret" .) $auth }}{{ end -}}
+{{- if and .Values.tls.enabled (not .Values.tls.existingSecret) }}{{ $_ := set $secrets (include "holdfast.tlsSecret" .) $tls }}{{ end -}}
+{{- if .Values.cluster.enabled -}}
+{{- $bus := dict "root" . "name" (include "holdfast.busSecret" .) "key" "secret" "keys" (list "secret") "given" .Values.cluster.secret "value" "cluster.existingSecret" "purpose" "bus" -}}
+{{- if .Values.cluster.existingSecret }}{{ $_ := include "holdfast.usersData" $bus }}{{ else }}{{ $_ := dict "secret" (include "holdfast.secret64" $bus) | set $secrets $bus.name }}{{ end -}}
+{{- end -}}
+{{- range $name, $data := $secrets }}
+{{- range $key, $text := $data }}{{ if not $text }}{{ $_ := unset $data $key }}{{ end }}{{ end }}
+{{- /* Without a manager and without a look into the cluster, the user makes it, and the pods wait for that. */}}
+{{- if or (include "holdfast.isManaged" $) (and $data (or (ne $name (include "holdfast.authSecret" $)) (hasKey $data $.Values.auth.secretKey))) }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ include "holdfast.namespace" $ }}
+  labels:
+    {{- include "holdfast.labels" $ | nindent 4 }}
+  {{- /* Volumes outlive a release, and a password or a CA made anew would lock out whoever has the old one. */}}
+  {{- include "holdfast.annotations" (dict "root" $ "own" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false")) }}
+{{- /* A type cannot change, and this one demands its keys from the start. */}}
+{{- with (lookup "v1" "Secret" (include "holdfast.namespaceName" $) $name | default dict).type }}
+type: {{ . }}
+{{- if and (eq . "kubernetes.io/tls") (not $data) }}{{ $data = include "holdfast.liveData" (dict "root" $ "kind" "Secret" "name" $name) | fromJson }}{{ end }}
+{{- end }}
+{{- with $data }}
+data:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if include "holdfast.isManaged" . }}
+---
+# What is in force. The manager fills it, and the servers put it back if it is wiped.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "holdfast.stateSecret" . }}
+  namespace: {{ include "holdfast.namespace" . }}
+  labels:
+    {{- include "holdfast.labels" . | nindent 4 }}
+  {{- include "holdfast.annotations" (dict "root" .) }}
+{{- end }}

@@ -1,0 +1,17 @@
+{{- /* Gives its default to each key that is left empty, or that --reuse-values has not brought along. */ -}}
+{{- define "holdfast.fill" -}}
+{{- range $key, $default := .defaults -}}
+{{- if kindIs "invalid" (index $.values $key) -}}
+{{- $_ := set $.values $key $default -}}
+{{- else if kindIs "map" $default -}}
+{{- include "holdfast.fill" (dict "values" (get $.values $key) "defaults" $default) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Helm renders this file first, so the other templates have all values, and none stumbles over a refused one. */ -}}
+{{- include "holdfast.fill" (dict "values" .Values "defaults" (.Files.Get "defaults.json" | fromJson)) -}}
+{{- include "holdfast.guardMode" . -}}
+{{- include "holdfast.guardCache" . -}}
+{{- include "holdfast.guardFixed" . -}}
+{{- include "holdfast.guardMemory" . -}}

@@ -1,0 +1,75 @@
+/* With no value but the image, each way of installing gives the same appliance. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { chartDirectory } from '../support/kubernetes/manifest.ts'
+import { countDuring } from './counter.ts'
+import { type Release, useRelease } from './release.ts'
+
+const WHOLE = { quorumWrites: 'receipt', proxies: 2 }
+
+async function expectWhole(release: Release): Promise<void> {
+  await release.readBinding()
+  expect([await release.modes(), new URL(release.url).hostname]).toEqual([WHOLE, release.service('proxy')])
+  expect(await countDuring(release, crypto.randomUUID(), async () => {})).toEqual({ wrong: [], closed: 0 })
+}
+
+describe('plain manifests', () => {
+  const release = useRelease('manifests', {}, 'manifests')
+  const versions = () =>
+    release.kubectl('get sts,deploy,secret/holdfast-auth -o jsonpath={..metadata.generation},{..data}')
+
+  test('are the same each time, and a second apply changes nothing', async () => {
+    await release.install()
+    await expectWhole(release)
+    expect(await release.manifests()).toBe(await release.manifests())
+    const before = await versions()
+    await release.kubectl('diff -f -', await release.manifests())
+    await release.apply('upgrade')
+    expect(await versions()).toBe(before)
+  })
+
+  test('move to helm and back with their password, and no pod restarts', async () => {
+    const state = async () => [release.url, (await release.pods()).map(({ containerId }) => containerId)]
+    const before = await state()
+    release.route = 'helm'
+    await release.install('--take-ownership', '--force-conflicts')
+    await release.helm('test')
+    release.route = 'manifests'
+    await release.upgrade()
+    await expectWhole(release)
+    expect(await state()).toEqual(before)
+  })
+})
+
+describe('a dependency', () => {
+  const release = useRelease('dependency', {})
+
+  test('that an upgrade adds', async () => {
+    const parent = mkdtempSync(join(tmpdir(), 'holdfast-shop-'))
+    onTestFinished(() => rmSync(parent, { recursive: true }))
+    writeFileSync(join(parent, 'Chart.yaml'), '{apiVersion: v2, name: shop, version: 1.0.0}')
+    await release.helm('install', parent)
+    cpSync(chartDirectory, join(parent, 'charts/holdfast'), { recursive: true })
+    await release.helm('upgrade', parent, '--set', 'holdfast.image.tag=current')
+    await expectWhole(release)
+  })
+})
+
+describe('Roles of the user', () => {
+  const release = useRelease('roles', { 'tls.enabled': true })
+
+  test('that have only the rights of a release without a manager', async () => {
+    const objects = (await release.manifests()).split(/^---$/m)
+    const roles = objects.filter(
+      text => /^kind: Role/m.test(text) && /name: holdfast-(label|endpoints)$/m.test(text),
+    )
+    await release.kubectl('apply -f -', roles.join('---').replace(/^.*resources: \[secrets\].*\n/gm, ''))
+    release.values = { ...release.values, 'rbac.create': false }
+    await release.install()
+    await release.helm('test')
+    await expectWhole(release)
+    expect(await release.pods('manager')).toEqual([])
+  })
+})
