@@ -115,6 +115,25 @@ describe.each([
     expect(reply).toContain('server.resources.limits.memory')
   })
 
+  if (route === 'manifests')
+    test('too few servers for the sync set come back, and an event says why', async () => {
+      await applications.through('one server, refused', 'nothing lost', async () => {
+        const { values } = release
+        release.values = { ...values, 'server.replicas': 1 }
+        await release.apply('upgrade')
+        release.values = values
+        await release.untilEvent(/is scaled to 3 servers, because/)
+        await release.untilEvent(/refused: server.quorumWrites: receipt needs 3 servers/)
+        await until(
+          'three servers are ready',
+          () => release.pods('server'),
+          pods => pods.every(pod => pod.readyAt > 0),
+        )
+        await applications.writeMore()
+        await release.apply('upgrade')
+      })
+    })
+
   test('without the manager, a killed primary is replaced and starts again; its alarm becomes an event', async () => {
     await applications.through('primary killed, no manager', 'nothing lost', async () => {
       const old = await primary()

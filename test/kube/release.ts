@@ -228,7 +228,7 @@ export class Release {
     const workloads = lists.flatMap(({ items }) => items)
     for (const { metadata, spec, status } of workloads) {
       const counts = [status.replicas, status.readyReplicas, status.updatedReplicas]
-      if (status.observedGeneration !== metadata.generation || counts.some(n => n !== spec.replicas))
+      if (status.observedGeneration !== metadata.generation || counts.some((n = 0) => n !== spec.replicas))
         return `${metadata.name} has ${JSON.stringify(status)}`
     }
     const pods = await this.pods()

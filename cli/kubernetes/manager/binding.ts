@@ -8,7 +8,7 @@ export function bindingOf(wish: Wish, state: State): Record<string, string | nul
   const { password, hasTls, certificate, usesProxy } = state
   const login = password === '' ? '' : `default:${escaped(password)}@`
   const uriOf = ({ host, port }: Peer): string => `${hasTls ? 'rediss' : 'redis'}://${login}${host}:${port}`
-  const entry = (usesProxy && wish.proxy) || wish.direct
+  const entry = (usesProxy && state.proxyService) || wish.direct
   return {
     host: entry.host,
     port: String(entry.port),

@@ -1,5 +1,5 @@
 /** What the pods and objects of a chart without a manager tell of their release. */
-import { parsePairs } from '../../../shared/health/fields.ts'
+import { type Fields, parsePairs } from '../../../shared/health/fields.ts'
 import type { Api } from '../api.ts'
 import { contact } from '../contact.ts'
 import { required, requiredNumber } from '../pod.ts'
@@ -14,11 +14,15 @@ export interface Running {
   readonly needs: State['needs']
 }
 
-/** Without volumes, only a running server knows what the release has. Its transport and user are tried. */
+/**
+ * Without volumes, only a running server knows what the release has. Its transport and user are tried.
+ * @param maxmemory that of the chart, if it is known: a command may have set another
+ */
 export async function askEarlierServer(
   env: NodeJS.ProcessEnv,
   { password = '', certificate }: Wanted,
   pods: readonly ReleasePod[],
+  maxmemory: string | undefined,
 ): Promise<Running | null> {
   const transports = [
     ...(certificate ? [{ ...certificate, checkServerIdentity: () => undefined }] : []),
@@ -33,7 +37,10 @@ export async function askEarlierServer(
       port: requiredNumber(env, 'HOLDFAST_PORT'),
     }
     using server = await contact(login, 'server', peer)
-    const config = parsePairs(await server.ask('CONFIG', 'GET', '*'))
+    const config: Fields = {
+      ...parsePairs(await server.ask('CONFIG', 'GET', '*')),
+      ...(maxmemory && { maxmemory }),
+    }
     const { used_memory: used } = await server.info('memory')
     const needs = needsOf(Number(used), config['maxmemory-policy'] !== 'noeviction')
     return { found: foundIn(directive => config[directive] ?? ''), needs }
@@ -47,18 +54,21 @@ export async function askEarlierServer(
   return null
 }
 
-/** Earlier proxies stay until new ones are ready. Beside kept volumes, an earlier chart has left a note. */
-export async function hadProxy(
+/** What the chart has noted beside the volumes, if it had any and helm has installed it. */
+export async function earlierNote(
   env: NodeJS.ProcessEnv,
   api: Pick<Api, 'ask'>,
   wish: Wish,
-  pods: readonly ReleasePod[],
-): Promise<boolean> {
-  const earlier = pods.filter(({ isManaged }) => !isManaged)
-  if (earlier.length > 0) return earlier.some(({ component }) => component === 'proxy')
+): Promise<{ proxy?: string; maxmemory?: string }> {
   const name = `${env.HOLDFAST_FULLNAME}-${wish.memory.isCluster ? 'node' : 'server'}-modes`
   const text = await api
     .ask('GET', `/api/v1/namespaces/${env.POD_NAMESPACE}/configmaps/${name}`)
     .catch((error: Error) => (error.message.startsWith('404') ? '{}' : Promise.reject(error)))
-  return JSON.parse(text).data?.proxy === 'true'
+  return JSON.parse(text).data ?? {}
+}
+
+/** Earlier proxies stay until new ones are ready. */
+export function hadProxy(pods: readonly ReleasePod[], noted: string | undefined): boolean {
+  const earlier = pods.filter(({ isManaged }) => !isManaged)
+  return earlier.length > 0 ? earlier.some(({ component }) => component === 'proxy') : noted === 'true'
 }

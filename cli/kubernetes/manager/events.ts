@@ -1,9 +1,10 @@
-/** Kubernetes events: what the manager does and refuses, and the entries of the deployment's journal. */
+/** Kubernetes events: what the manager does and refuses, and the alarms and failovers of the journal. */
 import { hash } from 'node:crypto'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
 import { Journal } from '../../../shared/journal/journal.ts'
 import type { Connections } from '../../deployment/connections.ts'
 import type { Deployment } from '../../deployment/model.ts'
+import { spelled } from '../../hints.ts'
 import { addCopies, type Copy } from '../../tools/journal-copies.ts'
 import type { Api } from '../api.ts'
 
@@ -48,7 +49,7 @@ export class Events {
     addCopies(connections, deployment, copies)
     await Promise.all(copies.values().map(copy => copy.readInto(journal)))
     const posted = new Set<string>()
-    for (const entry of journal.entries.filter(({ at }) => Date.now() - Date.parse(at) < ENTRY_AGE_MS))
+    for (const entry of journal.entries.filter(isNews))
       if (this.mirrored.has(entry.id) || (await this.mirror(entry))) posted.add(entry.id)
     this.mirrored = posted
   }
@@ -57,7 +58,7 @@ export class Events {
   private mirror({ id, kind, condition, severity, text, at }: JournalEntry): Promise<boolean> {
     const words = condition ? `${condition.code}${condition.state === 'ended' ? '-ended' : ''}` : kind
     const reason = words.replace(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase())
-    return this.post(severity === 'info' ? 'Normal' : 'Warning', reason, text, id, at)
+    return this.post(severity === 'info' ? 'Normal' : 'Warning', reason, spelled(text), id, at)
   }
 
   private post(
@@ -84,4 +85,10 @@ export class Events {
       (error: Error) => error.message.startsWith('409'),
     )
   }
+}
+
+/** An entry with an actor only says that somebody has asked for a failover. */
+function isNews({ at, severity, condition, kind, by }: JournalEntry): boolean {
+  const isWorth = severity !== 'info' || condition !== undefined || (kind === 'failover' && by === undefined)
+  return isWorth && Date.now() - Date.parse(at) < ENTRY_AGE_MS
 }

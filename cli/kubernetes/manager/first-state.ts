@@ -7,11 +7,22 @@ import { X509Certificate } from 'node:crypto'
 import { maxmemoryOf } from '../state/memory.ts'
 import type { Found, State } from '../state/state.ts'
 import type { Wanted } from './sources.ts'
-import { proxyServiceOf, type Wish } from './wish.ts'
+import type { Wish } from './wish.ts'
 import type { ReleasePod } from './workloads.ts'
 
 /** After this time a majority of the servers is enough, so that a pod which fits on no node stops nothing. */
 const PATIENCE_MS = 30_000
+
+/** A release of an earlier chart whose servers had no volumes, and have all been replaced at once. */
+export const UNKNOWN: Found = {
+  modes: { quorumWrites: 'no', sharedConfig: 'yes' },
+  maxmemory: 0,
+  password: '',
+  controlToken: '',
+  busSecret: '',
+  hasTls: false,
+  certificate: null,
+}
 
 export interface Past {
   /** Null for a new release. */
@@ -39,12 +50,15 @@ export function pastOf(
   // A copy of a state has more than a configuration, and the latest is best.
   const timeOf = (found: Found): number => (found as Partial<State>).writtenAt ?? 0
   const [used] = [...volumes.values()].filter(each => each !== null).sort((a, b) => timeOf(b) - timeOf(a))
-  const found = used ?? running
+  // The volume of a server that was removed long ago may be among them.
+  const found = running ?? used ?? null
   const own = pods.filter(({ component }) => component === 'server')
   if (own.some(({ isReady }) => isReady)) {
     if (found !== null) return { found, isServing: true }
     return 'Servers are running, and have not told what the release has. The Secret must have their password.'
   }
+  if (found === null && pods.some(({ isManaged, isReady }) => isReady && !isManaged) && silent.length === 0)
+    return { found: UNKNOWN, isServing: false }
   if (silent.length === 0) return { found, isServing: false }
   if (waitedMs >= PATIENCE_MS && found !== null) return { found, isServing: own.some(pod => !pod.isManaged) }
   if (waitedMs >= PATIENCE_MS && 2 * silent.length < names.length) return { found, isServing: false }
@@ -76,8 +90,9 @@ export function firstState(wish: Wish, wanted: Wanted, past: Past, hadProxy: boo
     modes,
     revisions: {},
     sharing: isServing ? had.sharedConfig : modes.sharedConfig,
+    sharingBefore: isServing ? had.sharedConfig : modes.sharedConfig,
     usesProxy: isServing ? had.proxy && modes.proxy : modes.proxy,
-    proxyService: proxyServiceOf(wish, modes),
+    proxyService: modes.proxy ? wish.proxy : null,
     maxmemory: isServing ? hadMaxmemory : maxmemoryOf(wish.memory, modes.proxy, hadMaxmemory),
     needs: { maxmemory: 0, limit: 0 },
     password,
@@ -87,6 +102,7 @@ export function firstState(wish: Wish, wanted: Wanted, past: Past, hadProxy: boo
     hasTls,
     certificate,
     inputs: wanted.inputs,
+    isScaledUp: false,
     outdated: [],
     places: { node: [], zone: [] },
   }

@@ -5,7 +5,7 @@
 import { lackOfMemory, maxmemoryOf } from '../state/memory.ts'
 import { changeOfFixed, type Modes, type State } from '../state/state.ts'
 import type { Wanted } from './sources.ts'
-import { proxyServiceOf, type Wish } from './wish.ts'
+import type { Wish } from './wish.ts'
 import type { ReleasePod, Workloads } from './workloads.ts'
 
 /** More than helm keeps by default. */
@@ -22,19 +22,29 @@ export interface Next {
 
 /** Sentences on values that the release does not take. */
 export function refusalsOf(state: State, wish: Wish): string[] {
-  const conflict = modesOf(state, wish).quorumWrites !== 'no' && wish.againstQuorum
+  const modes = modesOf(state, wish)
+  const conflict = modes.quorumWrites !== 'no' && wish.againstQuorum
   return [
     changeOfFixed(state, wish.fixed),
     lackOfMemory(wish.memory, state),
     conflict && `${conflict}. Change that back, and set server.quorumWrites=no in a step of its own`,
+    modes.proxy && !wish.proxy && 'they leave out the proxies, to which the URL leads. Set proxy.enabled',
   ].flatMap(text => (text ? [`These values are refused: ${text}.`] : []))
 }
 
-function modesOf({ modes, revisions }: State, { given, proxy, revision }: Wish): Modes {
-  return { ...(revisions[revision] ?? modes), ...given, ...(proxy === null && { proxy: false }) }
+function modesOf({ modes, revisions }: State, { given, revision }: Wish): Modes {
+  return { ...(revisions[revision] ?? modes), ...given }
 }
 
-export function nextState(before: State, wish: Wish, wanted: Wanted, { pods, rollout }: Workloads): Next {
+/** @param isStalled a rollout makes no progress, perhaps because of what is to be changed */
+export function nextState(
+  before: State,
+  wish: Wish,
+  wanted: Wanted,
+  workloads: Workloads,
+  isStalled = false,
+): Next {
+  const { pods, rollout } = workloads
   const steps: string[] = []
   const outdated = new Set(before.outdated.filter(uid => pods.some(pod => pod.uid === uid)))
   const step = (text: string, ...replaced: string[]): void => {
@@ -50,7 +60,7 @@ export function nextState(before: State, wish: Wish, wanted: Wanted, { pods, rol
     modes,
     revisions: wish.revision === 0 ? {} : Object.fromEntries(revisions),
     usesProxy: modes.proxy && (before.usesProxy || proxies.some(({ isReady }) => isReady)),
-    proxyService: proxyServiceOf(wish, modes),
+    proxyService: modes.proxy ? (wish.proxy ?? before.proxyService) : null,
     controlToken: wanted.controlToken ?? before.controlToken,
     busSecret: wanted.busSecret ?? before.busSecret,
     certificate: wanted.certificate ?? before.certificate,
@@ -62,20 +72,26 @@ export function nextState(before: State, wish: Wish, wanted: Wanted, { pods, rol
     step(`The servers restart with quorum-writes ${modes.quorumWrites}.`, 'server')
   if (before.inputs !== '' && state.inputs !== before.inputs && wish.inputs.length > 0)
     step(`The Secret ${wish.inputs.join(' or ')} has changed, so the pods restart.`, 'server', 'sentinel')
-  const lack = rollout ?? (outdated.size > 0 ? 'Pods are being replaced one by one.' : null)
-  const isSwitching = state.hasTls !== wish.tls.isOn
+  const own = pods.filter(pod => outdated.has(pod.uid) && !wish.evicted.includes(pod.component))
+  const byUser =
+    own.length > 0 ? `Delete these pods, one at a time: ${own.map(({ name }) => name).join(', ')}.` : null
+  const lack = rollout ?? byUser ?? (outdated.size > 0 ? 'Pods are being replaced one by one.' : null)
   if (lack === null) {
     state.maxmemory = maxmemoryOf(wish.memory, modes.proxy, before.maxmemory)
-    if (state.sharing !== modes.sharedConfig) {
-      // Under `yes` the pods log in as a user whom a server under `no` does not know.
-      state.sharing = state.sharing === 'prepare' ? modes.sharedConfig : 'prepare'
-      step(`The pods restart with sharedConfig ${state.sharing}.`, 'server', 'sentinel')
-    } else if (isSwitching && (!wish.tls.isOn || state.certificate) && proxies.every(pod => pod.isManaged)) {
-      state.hasTls = wish.tls.isOn
-      const text = `TLS is switched ${state.hasTls ? 'on' : 'off'}, and clients must connect that way now.`
-      // The links of a cluster's bus outlast the switch.
-      step(text, ...(wish.memory.isCluster ? ['server'] : []))
-    } else if (!isSwitching && !state.hasTls) state.certificate = null
+    state.sharingBefore = state.sharing
+    if (!state.hasTls && !wish.tls.isOn) state.certificate = null
+  }
+  // Under `yes` the pods log in as a user whom a server under `no` does not know.
+  const sharing = state.sharing === 'prepare' ? modes.sharedConfig : 'prepare'
+  const maySwitch = (lack === null || isStalled) && pods.every(({ isManaged }) => isManaged)
+  if (state.sharing !== modes.sharedConfig && (lack === null || sharing === state.sharingBefore)) {
+    Object.assign(state, { sharing, sharingBefore: state.sharing })
+    step(`The pods restart with sharedConfig ${sharing}.`, 'server', 'sentinel')
+  } else if (state.hasTls !== wish.tls.isOn && maySwitch && (state.hasTls || state.certificate)) {
+    state.hasTls = wish.tls.isOn
+    const text = `TLS is switched ${state.hasTls ? 'on' : 'off'}, and clients must connect that way now.`
+    // The links of a cluster's bus outlast the switch.
+    step(text, ...(wish.memory.isCluster ? ['server'] : []))
   }
   const isLeft = outdated.size > 0 || state.sharing !== modes.sharedConfig || state.hasTls !== wish.tls.isOn
   const lackOfProxy = state.usesProxy === modes.proxy ? null : 'No proxy is ready yet.'

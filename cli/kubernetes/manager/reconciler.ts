@@ -7,28 +7,29 @@ import { serversOf } from '../../deployment/model.ts'
 import { survey } from '../../deployment/survey.ts'
 import { releaseTarget } from '../access.ts'
 import { Api } from '../api.ts'
-import { infoOf } from '../contact.ts'
 import { Roster } from '../members/roster.ts'
-import { readCredentials, required, requiredNumber } from '../pod.ts'
+import { required } from '../pod.ts'
 import { type Secret, Secrets } from '../secrets.ts'
 import { putInForce } from '../state/in-force.ts'
 import { needsOf } from '../state/memory.ts'
 import { changeOfFixed, STATE_KEY, type State, VOLUME_KEY } from '../state/state.ts'
 import { bindingOf } from './binding.ts'
-import { askEarlierServer, hadProxy } from './earlier-chart.ts'
+import { askEarlierServer, earlierNote, hadProxy } from './earlier-chart.ts'
 import { Events } from './events.ts'
 import { firstState, pastOf } from './first-state.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
-import { Placement } from './placement.ts'
+import { Replacements } from './replacements.ts'
 import { Rotation } from './rotation.ts'
 import { Sources, type Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
-import { type ReleasePod, readWorkloads, type Workloads } from './workloads.ts'
+import { readWorkloads, type Workloads } from './workloads.ts'
 
 const PAUSE_MS = { working: 0, waiting: 1000, resting: 3000 }
 const SURVEY_EVERY_MS = 10_000
 /** A step that fails for this long is worth a warning. Most wait only for a pod. */
 const BLOCKED_MS = 60_000
+/** Longer than a new pod waits to be found. */
+const STALLED_MS = 120_000
 
 export class Reconciler {
   /** What is left to do, or what that waits for; null if nothing. */
@@ -43,7 +44,10 @@ export class Reconciler {
   private readonly sources: Sources
   private readonly events: Events
   private readonly rotation: Rotation
-  private readonly placement = new Placement()
+  private readonly replacements: Replacements
+  private seen = { picture: '', since: 0 }
+  /** The size of the largest sync set; null until a survey has told. */
+  private voters: number | null = null
   /** When the first server said what its volume has. */
   private heardAt: number | null = null
   private needs: State['needs'] | null = null
@@ -60,6 +64,7 @@ export class Reconciler {
     this.sources = new Sources(this.secrets, name, this.namespace)
     this.events = new Events(this.api, this.namespace, `${name}-manager`, log)
     this.rotation = new Rotation(env)
+    this.replacements = new Replacements(env, this.api, text => this.events.tell(text))
   }
 
   /** Returns the pause before the next one. */
@@ -79,8 +84,10 @@ export class Reconciler {
       const deployment = await survey(connections)
       const infos = serversOf(deployment).flatMap(({ fields }) => (fields?.used_memory ? [fields] : []))
       const used = infos.map(info => Number(info.used_memory) - Number(info.mem_not_counted_for_evict ?? 0))
-      if (infos.length > 0)
+      if (infos.length > 0) {
         this.needs = needsOf(Math.max(...used), infos[0]!.maxmemory_policy !== 'noeviction')
+        this.voters = Math.max(...infos.map(info => Number(info.quorum_members ?? 0)))
+      }
       await this.events.mirrorJournal(connections, deployment)
     }
     await Connections.with(releaseTarget(this.env), look).catch(() => {})
@@ -94,36 +101,52 @@ export class Reconciler {
 
   private async act(): Promise<number> {
     const { data, mark } = await new Roster(this.env).read()
-    if (!data?.wish) return this.wait('The manifests are those of a chart without this manager.')
-    const wish: Wish = JSON.parse(data.wish)
     const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
     if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
+    if (!data?.wish) {
+      // It would be out of date when the release is upgraded again.
+      await this.secrets.patch(secret, { [STATE_KEY]: null })
+      return this.wait('The manifests are those of a chart without this manager.')
+    }
+    const wish: Wish = JSON.parse(data.wish)
     const workloads = await readWorkloads(this.api, this.namespace, wish)
     if (!secret.data[STATE_KEY]) return this.begin(wish, secret, workloads)
     const state: State = JSON.parse(secret.data[STATE_KEY])
     this.heardAt = null
     putInForce(this.env, state)
     this.hasState = true
-    const isServing = state.stage === 'serving'
-    this.warnings = isServing ? refusalsOf(state, wish) : []
-    if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
     const wanted = await this.sources.read(wish, state)
-    this.warnings = [...this.warnings, ...wanted.problems]
     await this.fillBinding(wish, state)
-    const hasServed = mark === 'set' || workloads.pods.some(pod => pod.component === 'server' && pod.isReady)
+    const isServing = state.stage === 'serving'
+    this.warnings = [...(isServing ? refusalsOf(state, wish) : []), ...wanted.problems]
+    if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
+    const isStalled = this.isStalled(workloads)
+    // A standby is founded before it is paired, and serves nobody until then.
+    const isFounded = mark === 'set' && !wish.bringsData
+    const hasServed = isFounded || workloads.pods.some(pod => pod.component === 'server' && pod.isReady)
     const next = isServing
-      ? await this.advance({ ...state, needs: this.needs ?? state.needs }, wish, wanted, workloads)
+      ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
     if (await this.write(secret, state, next.state)) {
       for (const step of next.steps) await this.events.tell(step)
       return PAUSE_MS.working
     }
-    if (isServing && workloads.rollout === null) await this.evictOne(state, wish, workloads.pods)
-    return this.wait(this.warnings[0] ?? next.waits)
+    if (isServing) await this.replacements.evictOne(state, wish, workloads, isStalled)
+    return this.wait(this.warnings[0] ?? (state.isScaledUp ? 'The sync set has yet to shrink.' : next.waits))
   }
 
-  private async advance(state: State, wish: Wish, wanted: Wanted, workloads: Workloads): Promise<Next> {
-    const next = nextState(state, wish, wanted, workloads)
+  private async advance(
+    before: State,
+    wish: Wish,
+    wanted: Wanted,
+    workloads: Workloads,
+    isStalled: boolean,
+  ): Promise<Next> {
+    const { voters, needs, replacements } = this
+    const isScaledUp =
+      voters === null ? before.isScaledUp : await replacements.keepMajority(before, wish, workloads, voters)
+    const state = { ...before, needs: needs ?? before.needs, isScaledUp }
+    const next = nextState(state, wish, wanted, workloads, isStalled)
     if (wish.auth === null || next.steps.length > 0) return next
     const password = wanted.password ?? state.rotation?.passwords.at(-1) ?? state.password
     try {
@@ -143,7 +166,13 @@ export class Reconciler {
     const said = Object.entries(secret.data).filter(([key]) => key.startsWith(VOLUME_KEY))
     const volumes = new Map(said.map(([key, text]) => [key.slice(VOLUME_KEY.length), JSON.parse(text)]))
     if (volumes.size > 0) this.heardAt ??= Date.now()
-    const running = await askEarlierServer(this.env, await this.sources.read(wish, 'unknown'), pods)
+    const note = await earlierNote(this.env, this.api, wish)
+    const running = await askEarlierServer(
+      this.env,
+      await this.sources.read(wish, 'unknown'),
+      pods,
+      note.maxmemory,
+    )
     const past = pastOf(
       wish,
       volumes,
@@ -154,7 +183,7 @@ export class Reconciler {
     if (typeof past === 'string') return this.wait(past)
     const wanted = await this.sources.read(wish, past.found)
     this.warnings = wanted.problems
-    const state = firstState(wish, wanted, past, await hadProxy(this.env, this.api, wish, pods))
+    const state = firstState(wish, wanted, past, hadProxy(pods, note.proxy))
     if (state === null) return this.wait(wanted.problems[0] ?? 'A Secret has only a newline under its key.')
     await this.write(secret, null, { ...state, needs: running?.needs ?? state.needs })
     const { quorumWrites, sharedConfig, proxy } = state.modes
@@ -180,27 +209,11 @@ export class Reconciler {
     if (secret !== null) await this.secrets.patch(secret, bindingOf(wish, state))
   }
 
-  /** All servers and sentinels are ready. A primary is the last choice, although it would hand over. */
-  private async evictOne(state: State, wish: Wish, pods: readonly ReleasePod[]): Promise<void> {
-    const outdated = pods.filter(
-      pod => state.outdated.includes(pod.uid) && wish.evicted.includes(pod.component),
-    )
-    const used = pods.filter(({ component }) => component !== 'proxy' || state.usesProxy)
-    if (outdated.length === 0 && used.some(({ isReady }) => !isReady)) return
-    const due =
-      outdated.length > 0
-        ? { why: '', pods: outdated }
-        : this.placement.due(wish.spreads, state.places, used, Date.now())
-    if (due === null) return
-    const { env } = this
-    const isPrimary = async ({ component, name }: ReleasePod): Promise<boolean> => {
-      const peer = { host: `${name}.${env.HOLDFAST_DOMAIN}`, port: requiredNumber(env, 'HOLDFAST_PORT') }
-      return component === 'server' && (await infoOf(readCredentials(env), peer)).role === 'master'
-    }
-    const roles = await Promise.all(due.pods.map(isPrimary))
-    const { name } = due.pods.findLast((_, at) => !roles[at]) ?? due.pods[0]!
-    await this.api.evict(this.namespace, name)
-    await this.events.tell(`${due.why} ${name} is replaced.`.trimStart())
+  /** Whether no pod has changed for a long time during a rollout. */
+  private isStalled({ pods, rollout }: Workloads): boolean {
+    const picture = JSON.stringify([rollout, pods])
+    if (picture !== this.seen.picture) this.seen = { picture, since: Date.now() }
+    return rollout !== null && Date.now() - this.seen.since > STALLED_MS
   }
 }
 

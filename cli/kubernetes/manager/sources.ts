@@ -2,10 +2,15 @@
  * Reads the logins and the certificate that the Secrets ask for. What one of the chart's own Secrets lacks is
  * put back from what the release has, and made anew only if it has never had it.
  */
-import { createPrivateKey, hash, randomBytes, X509Certificate } from 'node:crypto'
+import { hash, randomBytes, X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { duplexPair } from 'node:stream'
+import { connect, createServer } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import { TLS_FILES } from '../pod.ts'
 import type { Secrets } from '../secrets.ts'
-import type { Certificate, Found } from '../state/state.ts'
+import type { Certificate, Found, State } from '../state/state.ts'
+import { UNKNOWN } from './first-state.ts'
 import type { Source, Wish } from './wish.ts'
 
 /** What cannot be read is missing, and `problems` says why. */
@@ -20,6 +25,8 @@ export interface Wanted {
 }
 
 const BUS_SECRET_MIN = 16
+/** Of the users' Secret and the webhook's, which may have further keys for others. */
+const INPUT_KEYS = ['server.acl', 'sentinel.acl', 'url']
 
 export class Sources {
   private readonly secrets: Pick<Secrets, 'read' | 'patch'>
@@ -37,49 +44,56 @@ export class Sources {
   async read({ auth, bus, tls, inputs }: Wish, had: Found | null | 'unknown'): Promise<Wanted> {
     const problems: string[] = []
     const known = had === 'unknown' ? null : had
-    const keysOf = async (source: Source, keys: string[], filling: (() => Promise<string[]>) | null) => {
+    const keysOf = async (source: Source, keys: string[], filling: () => Promise<string[]>) => {
       const secret = await this.secrets.read(source.secret)
-      const texts = keys.map(key => secret?.data[key] ?? '')
-      if (!texts.includes('')) return texts
-      if (secret !== null && source.isOwn && had !== 'unknown' && filling !== null) {
+      let texts = keys.map(key => secret?.data[key] ?? '')
+      if (texts.includes('') && secret !== null && source.isOwn && had !== 'unknown') {
         const made = await filling()
-        const whole = keys.map((key, at) => texts[at] || made[keys.indexOf(key)]!)
-        await this.secrets.patch(secret, Object.fromEntries(keys.map((key, at) => [key, whole[at]!])))
-        return whole
+        texts = keys.map((key, at) => texts[at] || (made[keys.indexOf(key)] ?? ''))
+        await this.secrets.patch(secret, Object.fromEntries(keys.map((key, at) => [key, texts[at] || null])))
       }
       const lack = secret === null ? 'does not exist' : `has nothing under the key ${keys[texts.indexOf('')]}`
-      problems.push(`The Secret ${source.secret} ${lack}.`)
-      return []
+      if (texts.includes('')) problems.push(`The Secret ${source.secret} ${lack}.`)
+      return texts
     }
-    const logins = async (source: Source | null, keys: string[], ...kept: (string | undefined)[]) => {
+    const logins = async (source: Source | null, keys: string[], ...fillings: string[]) => {
       if (source === null) return keys.map(() => '')
-      const texts = await keysOf(source, keys, async () => kept.map(text => text || newLogin()))
       // An editor adds a final newline.
-      return texts.map(text => text.replace(/\r?\n$/, '') || undefined)
+      return (await keysOf(source, keys, async () => fillings)).map(
+        text => text.replace(/\r?\n$/, '') || undefined,
+      )
     }
-    const authKeys = [auth?.passwordKey ?? '', auth?.tokenKey ?? '']
-    const [password, controlToken] = await logins(auth, authKeys, known?.password, known?.controlToken)
-    let [busSecret] = await logins(bus, ['secret'], known?.busSecret)
+    const latest = (known as State | null)?.rotation?.passwords.at(-1) ?? known?.password
+    const [password, controlToken] = await logins(
+      auth,
+      [auth?.passwordKey ?? '', auth?.tokenKey ?? ''],
+      latest || (known === UNKNOWN ? '' : newLogin()),
+      known?.controlToken || newLogin(),
+    )
+    let [busSecret] = await logins(bus, ['secret'], known?.busSecret || newLogin())
     if (busSecret && busSecret.length < BUS_SECRET_MIN) {
       problems.push(`The key secret of the Secret ${bus!.secret} needs ${BUS_SECRET_MIN} characters or more.`)
       busSecret = undefined
     }
     // Servers that run with a certificate which only their Secret has would not trust a new one.
     const isOnlyThere = known?.hasTls === true && known.certificate === null
-    const filling = isOnlyThere ? null : () => this.own(tls, known)
+    const filling = async (): Promise<string[]> => (isOnlyThere ? [] : this.own(tls, known))
     const [ca, cert, key] =
       tls.isOn || isOnlyThere ? await keysOf(tls, Object.values(TLS_FILES), filling) : []
-    const fault = ca && faultOf({ ca, cert: cert!, key: key! })
+    const certificate = ca && cert && key ? { ca, cert, key } : undefined
+    const isNew = certificate && !isOnlyThere && !isDeepStrictEqual(certificate, known?.certificate)
+    const fault = isNew ? await faultOf(certificate) : null
     if (fault) problems.push(`The Secret ${tls.secret} cannot be used: ${fault}.`)
     const read = await Promise.all(inputs.map(async name => (await this.secrets.read(name))?.data))
     for (const name of inputs.filter((_, at) => !read[at]))
       problems.push(`The Secret ${name} does not exist.`)
+    const texts = read.map(data => INPUT_KEYS.map(each => data?.[each]))
     return {
       password,
       controlToken,
       busSecret,
-      certificate: ca && !fault ? { ca, cert: cert!, key: key! } : undefined,
-      inputs: read.includes(undefined) ? '' : hash('sha256', JSON.stringify(read)),
+      certificate: fault ? undefined : certificate,
+      inputs: read.includes(undefined) ? '' : hash('sha256', JSON.stringify(texts)),
       problems,
     }
   }
@@ -99,13 +113,19 @@ function newLogin(): string {
   return randomBytes(16).toString('hex')
 }
 
-/** All pods would take it at once, so a broken one must not reach them. */
-function faultOf({ ca, cert, key }: Certificate): string | null {
+/** All pods would take it at once, so one with which they cannot connect to each other must not reach them. */
+async function faultOf(certificate: Certificate): Promise<string | null> {
+  const [near, far] = duplexPair()
   try {
-    new X509Certificate(ca)
-    const fits = new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))
-    return fits ? null : `${TLS_FILES.key} is not the key of ${TLS_FILES.cert}`
-  } catch {
-    return `${Object.values(TLS_FILES).join(', ')} must be in PEM format`
+    const server = createServer({ ...certificate, requestCert: true, rejectUnauthorized: false })
+    const client = connect({ ...certificate, socket: near, checkServerIdentity: () => undefined })
+    const accepted = once(server, 'secureConnection')
+    server.emit('connection', far)
+    const [[peer]] = await Promise.all([accepted, once(client, 'secureConnect')])
+    return peer.authorized ? null : `the pods could not show it as clients (${peer.authorizationError})`
+  } catch (error) {
+    return (error as Error).message.replace(/^error:.*::|;.*/g, '')
+  } finally {
+    for (const end of [near, far]) end.destroy()
   }
 }

@@ -40,12 +40,8 @@ export interface Wish {
   readonly direct: Peer
   /** Null if the chart has rendered no proxies. */
   readonly proxy: Peer | null
-  /** The components whose pods the manager may replace. With `OnDelete` the user replaces the servers. */
+  /** The components whose pods the manager replaces. The user replaces a lone server, and with `OnDelete` all. */
   readonly evicted: readonly string[]
   /** Those of them whose pods prefer nodes, and zones, of their own. */
   readonly spreads: Readonly<Record<'node' | 'zone', readonly string[]>>
-}
-
-export function proxyServiceOf({ proxy }: Wish, modes: Modes): string {
-  return proxy !== null && modes.proxy ? `${proxy.host}:${proxy.port}` : ''
 }

@@ -20,6 +20,8 @@ export interface ReleasePod {
 export interface Workloads {
   /** Without those that are being deleted. */
   readonly pods: readonly ReleasePod[]
+  /** The number of pods that each StatefulSet is to have. */
+  readonly sizes: ReadonlyMap<string, number>
   /** Null if all servers and sentinels are ready and as the wish has them; else a sentence. */
   readonly rollout: string | null
 }
@@ -70,6 +72,7 @@ export async function readWorkloads(
     Object.keys(wish.servers).find(name => !hasWish(name)) ?? sets.find(set => !isDone(set))?.metadata.name
   return {
     pods,
+    sizes: new Map(sets.map(({ metadata, spec }) => [metadata.name, spec.replicas])),
     rollout: late === undefined ? null : `The pods of ${late} are not all ready and up to date.`,
   }
 }

@@ -58,6 +58,6 @@ function setVariables(env: NodeJS.ProcessEnv, state: State): void {
     HOLDFAST_SERVER_USER: usesNodeUser(state) ? NODE_USER : '',
     HOLDFAST_QUORUM_WRITES: state.modes.quorumWrites === 'no' ? '' : state.modes.quorumWrites,
     HOLDFAST_SHARED_CONFIG: state.sharing,
-    HOLDFAST_PROXY_SERVICE: state.proxyService,
+    HOLDFAST_PROXY_SERVICE: state.proxyService ? `${state.proxyService.host}:${state.proxyService.port}` : '',
   })
 }

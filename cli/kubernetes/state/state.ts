@@ -60,10 +60,12 @@ export interface State extends Found {
   readonly revisions: Readonly<Record<number, Modes>>
   /** The step on the way to `modes.sharedConfig`. */
   readonly sharing: Sharing
+  /** The step before, while some pods may still have it; else the same. */
+  readonly sharingBefore: Sharing
   /** Whether the URL leads to the proxies. */
   readonly usesProxy: boolean
-  /** Their Service as host:port, if the release is to have them; else ''. */
-  readonly proxyService: string
+  /** Their Service, if the release is to have them. */
+  readonly proxyService: { readonly host: string; readonly port: number } | null
   /** The least `maxmemory` and memory limit that the data needs, in bytes. */
   readonly needs: { readonly maxmemory: number; readonly limit: number }
   /**
@@ -73,6 +75,8 @@ export interface State extends Found {
   readonly rotation: { readonly passwords: readonly string[]; readonly since: number | null } | null
   /** A digest of the Secrets that pods read only at their start. */
   readonly inputs: string
+  /** Whether the manager has scaled the servers above the values, to keep a majority. */
+  readonly isScaledUp: boolean
   /** The UIDs of pods that must be replaced. */
   readonly outdated: readonly string[]
   /** The nodes and zones in which pods of the release have run, the latest last. */

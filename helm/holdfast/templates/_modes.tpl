@@ -52,6 +52,10 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- $_ = regexFind "(?m)^quorum-writes \\w+" $config | trimPrefix "quorum-writes " | default "no" | set $has "quorumWrites" -}}
 {{- $_ = regexFind "(?m)^maxmemory \\w+" $config | trimPrefix "maxmemory " | lower | include "holdfast.bytes" | set $has "maxmemory" -}}
 {{- $_ = contains "\nshared-config yes" $config | ternary (contains "\nuser holdfast-node " $config | ternary "prepare" "yes") "no" | set $has "sharedConfig" -}}
+{{- else if not (include "holdfast.isManaged" .) -}}
+{{- with include "holdfast.liveData" (dict "root" . "kind" "ConfigMap" "name" (printf "%s-modes" (include "holdfast.serverConfigMap" .))) | fromJson -}}
+{{- $has = dict "quorumWrites" (.quorumWrites | default "no") "proxy" (eq .proxy "true") "sharedConfig" "yes" -}}
+{{- end -}}
 {{- end -}}
 {{- toJson $has -}}
 {{- end -}}

@@ -21,6 +21,10 @@ affinity:
           labelSelector:
             matchLabels:
               {{- $labels | nindent 14 }}
+          {{- if and (eq .component "proxy") (semverCompare ">=1.29-0" .root.Capabilities.KubeVersion.Version) }}
+          # In a rolling update the old pods would repel the new ones from their nodes, and so drive them together.
+          matchLabelKeys: [pod-template-hash]
+          {{- end }}
     {{- end }}
 {{- end }}
 {{- if and .part.topologySpread (not (hasKey .part.podSpec "topologySpreadConstraints")) }}
@@ -32,14 +36,6 @@ topologySpreadConstraints:
       matchLabels:
         {{- $labels | nindent 8 }}
   {{- if eq .component "proxy" }}
-    matchLabelKeys: [pod-template-hash]
-  # In a rolling update the old pods repel the new ones from all nodes alike, so the new ones are spread by themselves.
-  - maxSkew: 1
-    topologyKey: kubernetes.io/hostname
-    whenUnsatisfiable: ScheduleAnyway
-    labelSelector:
-      matchLabels:
-        {{- $labels | nindent 8 }}
     matchLabelKeys: [pod-template-hash]
   {{- else if .shard }}
   # Nor should the shards share a few nodes.

@@ -39,7 +39,7 @@ proxy.controlPort: {{ int .Values.proxy.port }} is the port of clients, too
 {{- $hasOwn := false -}}
 {{- range .Values.extraObjects -}}
 {{- $text := kindIs "string" . | ternary . (toYaml .) -}}
-{{- if and (regexMatch "(?m)^kind: \"?(Service|Deployment)\\b" $text) (regexMatch "name: .*-prox(y|ies)\\b" $text) }}{{ $hasOwn = true }}{{ end -}}
+{{- if and (regexMatch "(?m)^kind: \"?(Service|Deployment)\\b" $text) (regexMatch (printf "name: ['\"]?(.*\\}\\}(-%s)?|%s)-prox(y|ies)\\b" $.Chart.Name (include "holdfast.fullname" $)) $text) }}{{ $hasOwn = true }}{{ end -}}
 {{- end -}}
 {{- if $conflict -}}
 {{- $conflict -}}

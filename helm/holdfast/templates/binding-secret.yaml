@@ -53,7 +53,7 @@ metadata:
   namespace: {{ include "holdfast.namespace" . }}
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.annotations" (dict "root" . "own" (include "holdfast.renderedMark" (dict "root" . "name" $name) | fromJson)) }}
 type: servicebinding.io/redis
 # Not stringData: Kubernetes merges that into data, where a key stays after the chart has dropped it.
 data:

@@ -5,7 +5,7 @@
 {{- if or $values.cache (ne (toString $values.server.quorumWrites) "auto") }}{{ $_ := include "holdfast.quorumWrites" . | default "no" | set $given "quorumWrites" }}{{ end -}}
 {{- if ne (toString $values.server.sharedConfig) "auto" }}{{ $_ := include "holdfast.sharedConfig" . | set $given "sharedConfig" }}{{ end -}}
 {{- if kindIs "bool" $values.proxy.enabled }}{{ $_ := set $given "proxy" $values.proxy.enabled }}{{ end -}}
-{{- $evicted := ternary (list "sentinel" "proxy") (list "server" "sentinel" "proxy") (eq $values.server.updateStrategy "OnDelete") -}}
+{{- $evicted := ternary (list "sentinel" "proxy") (list "server" "sentinel" "proxy") (or (eq $values.server.updateStrategy "OnDelete") (eq (int $values.server.replicas) 1)) -}}
 {{- $spreads := dict "node" list "zone" list -}}
 {{- range $evicted -}}
 {{- $part := get $values . -}}

@@ -38,8 +38,9 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 
 {{- define "holdfast.rules.manager" -}}
 {{- $name := include "holdfast.fullname" . -}}
-{{- $own := list "state" "binding" "auth" "tls" "bus" -}}
-- {apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ range $own }}{{ $name }}-{{ . }}, {{ end }}]}
+{{- $own := dict "state" true "binding" .Values.binding.enabled -}}
+{{- range $end, $group := dict "auth" .Values.auth "tls" .Values.tls "bus" .Values.cluster }}{{ $_ := and $group.enabled (not $group.existingSecret) | set $own $end }}{{ end -}}
+- {apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ range $end, $is := $own }}{{ if $is }}{{ $name }}-{{ $end }}, {{ end }}{{ end }}]}
 {{- with list .Values.auth.existingSecret .Values.tls.existingSecret .Values.cluster.existingSecret .Values.auth.usersSecret .Values.events.webhookSecret | compact }}
 - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: {{ toJson . }}}
 {{- end }}
@@ -47,6 +48,7 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 - {apiGroups: [""], resources: [configmaps], verbs: [get, list], resourceNames: [{{ include "holdfast.roster" . }}, {{ include "holdfast.serverConfigMap" . }}-modes]}
 - {apiGroups: [""], resources: [pods], verbs: [list]}
 - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+- {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch], resourceNames: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | toJson }}}
 - {apiGroups: [""], resources: [events], verbs: [create]}
 - {apiGroups: [""], resources: [pods/eviction], verbs: [create]{{ if not (include "holdfast.hasProxy" .) }}, resourceNames: {{ include "holdfast.podNames" . }}{{ end }}}
 {{- if .Values.cluster.enabled }}

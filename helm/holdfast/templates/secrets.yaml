@@ -1,13 +1,19 @@
 {{- /*
 What the chart has generated for one of its Secrets, as JSON; takes the root and the name. An upgrade removes the keys
-that the new manifest lacks, so they stay in it until the state has them, from where the manager puts them back.
+that the new manifest lacks, so a Secret that helm has once rendered with them keeps them, and an annotation says so.
 */ -}}
 {{- define "holdfast.generated" -}}
-{{- if and (include "holdfast.isManaged" .root) (include "holdfast.state" .root | fromJson) -}}
+{{- $live := lookup "v1" "Secret" (include "holdfast.namespaceName" .root) .name | default dict -}}
+{{- if and (include "holdfast.isManaged" .root) (include "holdfast.state" .root | fromJson) (not (dig "metadata" "annotations" "holdfast.io/rendered" "" $live)) -}}
 {}
 {{- else -}}
 {{- include "holdfast.liveData" (dict "root" .root "kind" "Secret" "name" .name) -}}
 {{- end -}}
+{{- end -}}
+
+{{- /* That annotation as JSON; takes the same. */ -}}
+{{- define "holdfast.renderedMark" -}}
+{{- include "holdfast.generated" . | fromJson | empty | ternary dict (dict "holdfast.io/rendered" "true") | toJson -}}
 {{- end -}}
 
 {{- /*
@@ -97,7 +103,7 @@ metadata:
   labels:
     {{- include "holdfast.labels" $ | nindent 4 }}
   {{- /* Volumes outlive a release, and a password or a CA made anew would lock out whoever has the old one. */}}
-  {{- include "holdfast.annotations" (dict "root" $ "own" (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false")) }}
+  {{- include "holdfast.annotations" (dict "root" $ "own" (include "holdfast.renderedMark" (dict "root" $ "name" $name) | fromJson | merge (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false"))) }}
 {{- /* A type cannot change, and this one demands its keys from the start. */}}
 {{- with (lookup "v1" "Secret" (include "holdfast.namespaceName" $) $name | default dict).type }}
 type: {{ . }}
