@@ -40,7 +40,7 @@ auth:
   enabled: true
   # -- The password. Empty: one is made at the first installation. Another one starts [a rotation](#a-new-password).
   password: ""
-  # -- A Secret of yours that has the password; the chart makes none then.
+  # -- A Secret of yours that has the password; the chart makes none then. A new password in it starts a rotation too.
   existingSecret: ""
   # -- The key in that Secret, and in the one that the chart makes.
   secretKey: password
@@ -52,14 +52,14 @@ auth:
   # -- The key of that token in auth.existingSecret. Empty: the password is the token.
   controlTokenKey: ""
   # -- A Secret with further users, as lines of an ACL file (`user shop on >secret ~shop:* +@all`): those of the
-  # servers under the key `server.acl`, those of the sentinels under `sentinel.acl`.
+  # servers under the key `server.acl`, those of the sentinels under `sentinel.acl`. A change of it restarts the pods.
   usersSecret: ""
 
 tls:
-  # -- Whether clients, servers and sentinels speak TLS, and nothing else, and the control ports HTTPS.
+  # -- Whether clients, servers and sentinels speak TLS, and nothing else, and the control ports HTTPS. Clients must [switch with it](#tls).
   enabled: false
   # -- A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager makes them; renewed files are read anew. Empty: the
-  # chart makes a CA and a certificate at the first installation, for ten years.
+  # release makes a CA and a certificate once, for ten years.
   existingSecret: ""
   # -- Whether clients need a certificate of that CA.
   clientCertificates: false
@@ -80,7 +80,7 @@ cluster:
   # -- A Secret of yours that has it, under the key `secret`.
   existingSecret: ""
   manager:
-    # -- Processor and memory of the pod that forms and reshards the cluster.
+    # -- Processor and memory of a cluster's manager. Without a cluster, the manager has the sentinels' resources and nodes.
     resources:
       requests:
         cpu: 20m
@@ -101,8 +101,8 @@ server:
   # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
   # `auto`: `receipt` for [a new release](#what-a-release-gets); an upgrade keeps what it has.
   quorumWrites: auto
-  # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes`, `no`, or `prepare` on the way
-  # between them. `auto`: `yes` for a release that helm installs; an upgrade keeps what it has.
+  # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes` or `no`. `prepare` is the step
+  # between them, which the manager takes by itself. `auto`: `yes` for a new release; an upgrade keeps what it has.
   sharedConfig: auto
   # -- Port that clients use.
   port: 6379
@@ -111,7 +111,7 @@ server:
   # -- Port of probes and metrics.
   controlPort: 9379
   # -- maxmemory, such as `2gb`. Empty: three quarters of what the memory limit leaves beside 128 MiB,
-  # 30 GiB at most. A new release takes less where [the proxy](#the-proxy) or [backups](#memory) need the room.
+  # 30 GiB at most. A new release takes less where the proxy or backups [need the room](../../docs/kubernetes.md#memory).
   maxmemory: ""
   # -- What happens when maxmemory is reached. With `cache`, `noeviction` stands for `allkeys-lru`.
   maxmemoryPolicy: noeviction
@@ -122,7 +122,7 @@ server:
   handoverSeconds: 10
   # -- RollingUpdate replaces the replicas first and the primary last; with OnDelete you delete the pods yourself.
   updateStrategy: RollingUpdate
-  # -- Whether a hook moves the role of primary to pod 0 before the servers are replaced; see "Upgrades".
+  # -- Whether helm runs [a hook](#upgrades) that moves the role of primary to pod 0 before the servers are replaced.
   primaryLastHook: true
   # -- How long a new replica waits at most for the sentinels and DNS to find it before it is ready, seconds; also the
   # StatefulSet's minReadySeconds. Keep it above the time for which the cluster caches names (30 s in CoreDNS).
@@ -134,7 +134,7 @@ server:
   resources:
     requests:
       cpu: 250m
-      # -- `auto`: [what a full server uses](#memory), within the limit.
+      # -- `auto`: [what a full server uses](../../docs/kubernetes.md#memory), within the limit.
       memory: auto
     limits:
       memory: 1Gi
@@ -168,7 +168,7 @@ server:
   podDisruptionBudget:
     enabled: true
     maxUnavailable: 1
-  # -- `soft`: servers prefer nodes of their own; `hard`: they demand them; `none`.
+  # -- `soft`: servers prefer nodes of their own, and the manager [parts those that share one](../../docs/kubernetes.md#placement); `hard`: they demand them; `none`.
   antiAffinity: soft
   # -- Whether servers are spread over the zones.
   topologySpread: true
@@ -216,7 +216,7 @@ sentinel:
   anonymousDiscovery: false
   # -- Further directives of sentinel.conf, by name.
   config: {}
-  # -- Processor and memory of each sentinel.
+  # -- Processor and memory of each sentinel, and of the manager.
   resources:
     requests:
       cpu: 50m
@@ -380,7 +380,7 @@ binding:
   enabled: true
 
 serviceAccount:
-  # -- Whether the chart makes the account of the servers, and a second one for the sentinels or a cluster's manager.
+  # -- Whether the chart makes the account of the servers, and one each for the sentinels, the proxies and the manager.
   create: true
   # -- Its name; empty: the full name.
   name: ""
@@ -388,8 +388,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes the Roles: to read endpoints, to note the founding, to replace pods that never started,
-  # and to label the servers' pods, or in cluster mode to keep and delete shards.
+  # -- Whether the chart makes [the Roles](#rights). With [Roles of your own](../../docs/kubernetes.md#roles-of-your-own),
+  # no manager carries out changes.
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.
@@ -465,7 +465,7 @@ metrics:
     annotations: {}
 
 events:
-  # -- A Secret whose `url` gets each event of the journal, such as a failover or a flush, as a POST. Pods read it when they start.
+  # -- A Secret whose `url` gets each event of the journal, such as a failover or a flush, as a POST. A change of it restarts the pods.
   webhookSecret: ""
 
 backup:
@@ -505,7 +505,7 @@ follow:
   primaryName: ""
   # -- The key of those sentinels' password in `follow.existingSecret`, if it is not the server's.
   sentinelSecretKey: ""
-  # -- A user there who may replicate, and run `INFO`, `CONFIG` and `CLIENT`. Empty: `default`.
+  # -- A user there who may replicate, run `INFO`, `CONFIG` and `CLIENT`, and subscribe to `__sentinel__:hello`. Empty: `default`.
   user: ""
   # -- A Secret with that user's password.
   existingSecret: ""
