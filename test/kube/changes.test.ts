@@ -116,20 +116,20 @@ describe.each([
   })
 
   if (route === 'manifests')
-    test('too few servers for the sync set come back, and an event says why', async () => {
-      await applications.through('one server, refused', 'nothing lost', async () => {
-        const { values } = release
+    test('a majority that was scaled away comes back until the sync set has shrunk', async () => {
+      const { values } = release
+      const servers = 'statefulset -l app.kubernetes.io/component=server'
+      const sizes = () => release.kubectl(`get ${servers} -o jsonpath={..status.replicas}`)
+      await applications.through('scaled to one server', 'nothing lost', async () => {
+        await release.kubectl(`scale ${servers} --replicas=1`)
+        await until('the pods are gone', sizes, text => /^[1 ]+$/.test(text))
         release.values = { ...values, 'server.replicas': 1 }
         await release.apply('upgrade')
-        release.values = values
-        await release.untilEvent(/is scaled to 3 servers, because/)
-        await release.untilEvent(/refused: server.quorumWrites: receipt needs 3 servers/)
-        await until(
-          'three servers are ready',
-          () => release.pods('server'),
-          pods => pods.every(pod => pod.readyAt > 0),
-        )
+        await release.untilEvent(/is scaled to 2, because its sync set of 3/)
+        await release.untilEvent(/is scaled to 1\./)
+        await release.untilEvent(/receipt needs 3 servers.*or set server.quorumWrites=no/)
         await applications.writeMore()
+        release.values = values
         await release.apply('upgrade')
       })
     })

@@ -20,16 +20,19 @@ export interface Next {
   readonly waits: string | null
 }
 
-/** Sentences on values that the release does not take. */
+/** Sentences on values that the release does not take, or that helm would have refused. */
 export function refusalsOf(state: State, wish: Wish): string[] {
   const modes = modesOf(state, wish)
-  const conflict = modes.quorumWrites !== 'no' && wish.againstQuorum
+  const refused = [changeOfFixed(state, wish.fixed), lackOfMemory(wish.memory, state)]
   return [
-    changeOfFixed(state, wish.fixed),
-    lackOfMemory(wish.memory, state),
-    conflict && `${conflict}. Change that back, and set server.quorumWrites=no in a step of its own`,
-    modes.proxy && !wish.proxy && 'they leave out the proxies, to which the URL leads. Set proxy.enabled',
-  ].flatMap(text => (text ? [`These values are refused: ${text}.`] : []))
+    ...refused.map(text => text && `These values are refused: ${text}.`),
+    modes.quorumWrites !== 'no' &&
+      wish.againstQuorum &&
+      `${wish.againstQuorum}. Change that, or set server.quorumWrites=no.`,
+    modes.proxy &&
+      !wish.proxy &&
+      'These values leave out the proxies, to which the URL leads. Set proxy.enabled.',
+  ].flatMap(text => text || [])
 }
 
 function modesOf({ modes, revisions }: State, { given, revision }: Wish): Modes {

@@ -5,6 +5,7 @@
 import { Connections } from '../../deployment/connections.ts'
 import { serversOf } from '../../deployment/model.ts'
 import { survey } from '../../deployment/survey.ts'
+import { sleep } from '../../io/ports.ts'
 import { releaseTarget } from '../access.ts'
 import { Api } from '../api.ts'
 import { Roster } from '../members/roster.ts'
@@ -18,7 +19,7 @@ import { askEarlierServer, earlierNote, hadProxy } from './earlier-chart.ts'
 import { Events } from './events.ts'
 import { firstState, pastOf } from './first-state.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
-import { Replacements } from './replacements.ts'
+import { Replacements, sizeFor } from './replacements.ts'
 import { Rotation } from './rotation.ts'
 import { Sources, type Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
@@ -26,6 +27,7 @@ import { readWorkloads, type Workloads } from './workloads.ts'
 
 const PAUSE_MS = { working: 0, waiting: 1000, resting: 3000 }
 const SURVEY_EVERY_MS = 10_000
+const SHRINK_MS = 2000
 /** A step that fails for this long is worth a warning. Most wait only for a pod. */
 const BLOCKED_MS = 60_000
 /** Longer than a new pod waits to be found. */
@@ -142,6 +144,9 @@ export class Reconciler {
     workloads: Workloads,
     isStalled: boolean,
   ): Promise<Next> {
+    const mayLackMajority = Object.values(wish.servers).some(size => sizeFor(size, this.voters ?? 0) > size)
+    // Most often the sync set has shrunk while the pods were ending.
+    if (mayLackMajority && !before.isScaledUp) await sleep(SHRINK_MS).then(() => this.observe())
     const { voters, needs, replacements } = this
     const isScaledUp =
       voters === null ? before.isScaledUp : await replacements.keepMajority(before, wish, workloads, voters)

@@ -7,17 +7,13 @@ import { Placement } from './placement.ts'
 import type { Wish } from './wish.ts'
 import type { ReleasePod, Workloads } from './workloads.ts'
 
-/** `quorum-min-servers` in the chart. */
-const SYNC_SET_MIN = 3
-
 /**
  * How many servers a shard must keep until its sync set has shrunk. Helm refuses fewer, but a rendering that
- * does not see the cluster cannot, and Kubernetes then removes the pods at once.
+ * does not see the cluster cannot, and Kubernetes may then remove the pods before the record has changed.
  * @param voters the size of the sync set; 0 without quorum writes
  */
 export function sizeFor(wanted: number, voters: number): number {
-  const least = Math.max(Math.floor(voters / 2) + 1, Math.min(voters, SYNC_SET_MIN))
-  return Math.max(wanted, least)
+  return Math.max(wanted, Math.floor(voters / 2) + 1)
 }
 
 export class Replacements {
@@ -48,7 +44,7 @@ export class Replacements {
       await this.api.ask('PATCH', path, { spec: { replicas: size } })
       const why =
         size > wanted ? `, because its sync set of ${voters} would lose its majority with ${wanted}` : ''
-      await this.tell(`${name} is scaled to ${size} servers${why}.`)
+      await this.tell(`${name} is scaled to ${size}${why}.`)
     }
     return isScaledUp
   }
