@@ -52,7 +52,7 @@ const costlyOfGranule = [
 const ofFullArena = 'test/unit/engine/{every-write-room,full-arena}.test.ts'
 
 /** The tests that only render the chart. */
-const ofChart = 'test/integration/helm/{chart,objects,cluster-objects,proxy-objects,site-objects}.test.ts'
+const ofChart = 'test/integration/helm/{chart,objects,*-objects,roles,values}.test.ts'
 
 /** These run again with further seeds (test/support/suite.ts). */
 const seededComputations = [

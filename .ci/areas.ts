@@ -89,6 +89,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['cli/import/', '*/cli/import'],
   ['cli/cluster/', '*/cluster/{plan,tool}'],
   ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/'],
+  ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
   ['{bundle/,cli/launch/,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
   ['grafana/', '**/grafana'],
   ['{examples/,docs/applications.md}', 'integration/clients/examples'],

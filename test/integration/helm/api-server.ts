@@ -5,7 +5,15 @@ import { createServer, type IncomingMessage } from 'node:http'
 import { buffer, json } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { onTestFinished } from 'vitest'
-import { type KubernetesObject, tool } from '../../support/kubernetes/manifest.ts'
+import {
+  chartDirectory,
+  type KubernetesObject,
+  type Manifest,
+  parseManifest,
+  tool,
+  type Values,
+  valueArgs,
+} from '../../support/kubernetes/manifest.ts'
 
 const KINDS: Record<string, string[]> = {
   v1: ['ConfigMap', 'PersistentVolumeClaim', 'Pod', 'Secret', 'Service', 'ServiceAccount'],
@@ -68,6 +76,8 @@ export class ApiServer {
   objects: KubernetesObject[] = []
   /** The kinds on which the user has no rights. */
   forbidden: string[] = []
+  /** The keys that helm has applied to each Secret. */
+  private readonly applied = new Map<string, string[]>()
   private readonly server = createServer(async (request, response) => {
     if (this.forbidden.some(kind => request.url!.includes(`/${pluralOf(kind)}`)))
       return void response.writeHead(403).end()
@@ -95,12 +105,29 @@ export class ApiServer {
     return (await promisify(execFile)(tool('helm'), [...args, ...where], options)).stdout
   }
 
+  /** Renders like `helm install` and `helm upgrade`, with the hooks, and changes nothing. */
+  async render(values: Values = {}, chart = chartDirectory): Promise<Manifest> {
+    const flags = ['--dry-run=server', '--disable-openapi-validation', '--take-ownership']
+    return parseManifest(await this.helm('template', 'holdfast', chart, ...flags, ...valueArgs(values)))
+  }
+
   put(object: KubernetesObject): KubernetesObject {
     const others = this.objects.filter(
       each => each.kind !== object.kind || each.metadata.name !== object.metadata.name,
     )
     this.objects = [...others, object]
     return object
+  }
+
+  /** A Secret loses the keys that the last manifest had and this one lacks, and keeps those of others. */
+  apply(object: KubernetesObject): KubernetesObject {
+    const { kind, metadata, data } = object
+    if (kind !== 'Secret') return this.put(object)
+    const live = this.objects.find(each => each.kind === kind && each.metadata.name === metadata.name)
+    const before = this.applied.get(metadata.name) ?? []
+    const others = Object.entries(live?.data ?? {}).filter(([key]) => !before.includes(key))
+    this.applied.set(metadata.name, Object.keys(data ?? {}))
+    return this.put({ type: 'Opaque', ...object, data: { ...Object.fromEntries(others), ...data } })
   }
 
   private async answer(request: IncomingMessage): Promise<object | undefined> {
@@ -110,7 +137,7 @@ export class ApiServer {
     if (/^P(OST|UT)/.test(request.method!) && request.headers['content-type']?.includes('protobuf'))
       return this.put(secretIn(await buffer(request)))
     // Helm applies on the server's side, so a patch is the whole object too.
-    if (request.method!.startsWith('P')) return this.put((await json(request)) as KubernetesObject)
+    if (request.method!.startsWith('P')) return this.apply((await json(request)) as KubernetesObject)
     const all = this.objects.filter(({ kind }) => pluralOf(kind) === plural)
     if (name === undefined) {
       const wanted = [...(searchParams.get('labelSelector') ?? '').matchAll(/([^,]+)=([^,]+)/g)]

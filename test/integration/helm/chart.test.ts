@@ -34,6 +34,7 @@ import {
   type Values,
   valueArgs,
 } from '../../support/kubernetes/manifest.ts'
+import { ApiServer } from './api-server.ts'
 
 /** Sets of values that produce different objects. */
 const matrix: Record<string, Values> = {
@@ -210,8 +211,6 @@ describe('helm', () => {
       values['auth.existingSecret'],
       values['auth.usersSecret'],
       values['tls.existingSecret'],
-      // Created only where helm has access to the cluster (secrets.test.ts).
-      'holdfast-tls',
       values['serviceAccount.create'] === false ? 'holdfast' : '',
     ]
     const open = references(manifest).filter(id => !ids.includes(id) && !outside.includes(id.split(' ')[1]))
@@ -231,14 +230,19 @@ describe('helm', () => {
     }
   })
 
-  test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', () => {
+  test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', async () => {
     const tolerations = [{ key: 'data', operator: 'Exists' }]
-    const manifest = render({ ...knownSecrets, 'sentinel.tolerations': tolerations, 'tls.enabled': true })
+    const manifest = await new ApiServer().render({
+      'sentinel.tolerations': tolerations,
+      'tls.enabled': true,
+    })
     const optional = { secret: { optional: true } }
+    for (const object of manifest) validate(object)
+    expect(unknownFields(manifest)).toEqual([])
     expect(find(manifest, 'Pod', 'holdfast-check').spec).toMatchObject({ tolerations })
     expect(find(manifest, 'Pod', 'holdfast-primary-last').spec).toMatchObject({
       tolerations,
-      volumes: [{ configMap: { optional: true } }, optional, optional],
+      volumes: [{ configMap: { optional: true } }, optional, optional, optional],
     })
   })
 
@@ -297,7 +301,10 @@ test.each<[Values, string]>([
   [{ 'server.resources.limits.memory': '100Mi' }, 'server.resources.limits.memory: 100Mi leaves nothing'],
   [{ 'follow.host': 'redis' }, 'follow.existingSecret is empty'],
   [{ 'follow.host': 'redis', 'cluster.enabled': true }, 'a cluster cannot follow'],
-  [{ 'follow.host': 'redis', 'proxy.enabled': true }, 'follow.host does not go with proxy.enabled'],
+  [
+    { 'follow.host': 'redis', 'auth.enabled': false, 'proxy.enabled': true },
+    'follow.host does not go with proxy.enabled',
+  ],
   [{ 'server.maxmemory': '1gb' }, 'server.maxmemory: 1gb does not fit'],
   [
     { 'server.maxmemory': '201gb', 'server.resources.limits.memory': '256Gi' },

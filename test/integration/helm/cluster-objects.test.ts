@@ -1,5 +1,6 @@
 /* What the objects of the chart's cluster mode say. */
 import { expect, test } from 'vitest'
+import { managed } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   chartDirectory,
@@ -13,7 +14,8 @@ import {
 } from '../../support/kubernetes/manifest.ts'
 
 const cluster: Values = { ...knownSecrets, 'cluster.enabled': true }
-const manifest = render({ ...cluster, 'cluster.shards': 4, 'tls.enabled': true }, ...monitoring)
+const values = { ...cluster, 'cluster.shards': 4, 'tls.enabled': true, 'proxy.enabled': false }
+const manifest = await managed(render(values, ...monitoring))
 const namesOf = (kind: string) =>
   manifest.filter(each => each.kind === kind).map(({ metadata }) => metadata.name)
 const shards = [0, 1, 2, 3].map(number => `holdfast-shard-${number}`)
@@ -23,8 +25,8 @@ test('there are shards and a manager, and nothing of the sentinels', () => {
   expect(namesOf('Deployment')).toEqual(['holdfast-manager'])
   expect(namesOf('Service')).toEqual(['holdfast-data', 'holdfast-cluster'])
   expect(namesOf('ConfigMap')).toContain('holdfast-dashboard-cluster')
-  // kubectl apply runs hooks as plain pods, so none may change anything.
-  expect(namesOf('Pod')).toEqual(['holdfast-check'])
+  // kubectl apply runs hooks as plain pods, so it gets none.
+  expect(namesOf('Pod')).toEqual([])
   const host = 'holdfast-cluster.default.svc.cluster.local'
   expect(binding(manifest)).toMatchObject({ host, 'cluster.nodes': `${host}:6379` })
   expect(binding(manifest)).not.toHaveProperty('sentinels')

@@ -7,9 +7,10 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { endTogether } from '../../support/end-together.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { find, knownSecrets, render } from '../../support/kubernetes/manifest.ts'
+import { find, knownSecrets } from '../../support/kubernetes/manifest.ts'
 import { PASSWORD, Pods } from '../../support/kubernetes/pods.ts'
 import { node, program } from '../../support/programs.ts'
+import { ApiServer } from './api-server.ts'
 
 const SHARDS = [0, 1, 2]
 const [PROXY, CHECK] = [3, 4]
@@ -24,7 +25,7 @@ test('with TLS and a password it serves all shards, and the others while one is 
     await pods.remove()
   })
   pods.base = await freePorts(12)
-  const manifest = render({
+  const manifest = await new ApiServer().render({
     ...knownSecrets,
     listen: '127.0.0.1',
     cluster: { enabled: true, shards: 3 },
@@ -102,7 +103,7 @@ test('with TLS and a password it serves all shards, and the others while one is 
     0,
     expect.stringContaining('ok: the proxy Service takes a write for every shard'),
   ])
-  expect([await ask(PROXY, 'DBSIZE'), await readiness()]).toEqual(['3', 200])
+  expect([await ask(PROXY, 'DBSIZE'), await readiness()]).toEqual(['0', 200])
 
   children[2]!.kill('SIGKILL')
   await expect.poll(() => ask(0, 'CLUSTER NODES')).toContain('master,fail ')

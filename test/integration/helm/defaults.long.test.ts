@@ -1,15 +1,18 @@
-/* What a new release gets, and that it keeps what it has through all that helm does to it. */
+/*
+ * What a new release gets, and that it keeps what it has through all that helm does to it. After each step of
+ * helm, the manager's decisions are applied to what helm has made.
+ */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { Certificates } from '../../support/certificates.ts'
+import { configuredIn, Manager, managed, stateIn, textsOf } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   chartDirectory,
   find,
-  knownSecrets,
   type Manifest,
   parseManifest,
   render,
@@ -19,7 +22,8 @@ import {
 import { ApiServer } from './api-server.ts'
 
 const build = join(import.meta.dirname, '../../released/build-last.sh')
-const released = execFileSync(build, ['44e9611d'], { encoding: 'utf8' }).trim()
+const chartOf = (...commit: string[]) =>
+  join(execFileSync(build, commit, { encoding: 'utf8' }).trim(), 'helm/holdfast')
 const scratch = mkdtempSync(join(tmpdir(), 'holdfast-charts-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
 
@@ -29,18 +33,28 @@ function slimCopy(chart: string, name: string): string {
   return join(scratch, name)
 }
 
-const OLD = slimCopy(join(released, 'helm/holdfast'), 'old')
+const OLD = slimCopy(chartOf('44e9611d'), 'old')
+/** The last one without a manager. */
+const UNMANAGED = slimCopy(chartOf('6d9b1604'), 'unmanaged')
 const NEW = slimCopy(chartDirectory, 'new')
 const BOTH = { 'server.quorumWrites': 'receipt', 'proxy.enabled': true }
 const NEITHER = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
 
 let api: ApiServer
+let manager: Manager
 let changes = 0
-beforeEach(() => {
+function begin(): void {
   api = new ApiServer()
-})
+  manager = new Manager()
+}
+beforeEach(begin)
 
-const helm = (verb: string, ...args: string[]) => api.helm(verb, 'holdfast', '--no-hooks', ...args)
+async function helm(verb: string, ...args: string[]): Promise<string> {
+  const notes = await api.helm(verb, 'holdfast', '--no-hooks', ...args)
+  await manager.settle(api.objects)
+  return notes
+}
+
 const apply = (verb: string, chart: string, values: Values, ...flags: string[]) =>
   helm(verb, chart, '--disable-openapi-validation', ...valueArgs(values), ...flags)
 const install = (values: Values = {}, chart = NEW) => apply('install', chart, values)
@@ -48,25 +62,34 @@ const install = (values: Values = {}, chart = NEW) => apply('install', chart, va
 const upgrade = (values: Values = {}, ...flags: string[]) =>
   apply('upgrade', NEW, { 'commonAnnotations.change': `${changes++}`, ...values }, ...flags)
 
-function modes(objects: Manifest = api.objects): string {
-  const mode = /\\nquorum-writes (\w+)/.exec(JSON.stringify(objects))?.[1] ?? 'no'
-  const hasProxy = objects.some(
-    ({ kind, metadata }) => kind === 'Deployment' && metadata.name === 'holdfast-proxy',
-  )
-  expect(binding(objects).host!.startsWith('holdfast-proxy.')).toBe(hasProxy)
-  return hasProxy ? `${mode} proxy` : mode
+/** As Argo CD does it: without a look into the cluster. */
+async function sync(values: Values = {}): Promise<void> {
+  const objects = render(values)
+  api.objects = api.objects.filter(({ kind }) => kind === 'Secret' || kind === 'ConfigMap')
+  for (const object of objects) api.apply(object)
+  await manager.settle(api.objects)
 }
 
-const maxmemory = (objects = api.objects) =>
-  Number(/\\nmaxmemory (\d+)/.exec(JSON.stringify(objects))![1]) / 2 ** 20
+const inForce = (objects: Manifest) => stateIn(objects) ?? configuredIn(objects)
+
+function modes(objects: Manifest = api.objects): string {
+  const { quorumWrites, proxy } = inForce(objects).modes
+  const hasPods = objects.some(
+    ({ kind, metadata }) => kind === 'Deployment' && metadata.name === 'holdfast-proxy',
+  )
+  const hasProxy = binding(objects).host!.startsWith('holdfast-proxy.')
+  expect([hasProxy, hasProxy && !hasPods]).toEqual([proxy ?? hasPods, false])
+  return hasProxy ? `${quorumWrites} proxy` : quorumWrites
+}
+
+const maxmemory = (objects = api.objects) => inForce(objects).maxmemory / 2 ** 20
 const serverPod = (objects = api.objects) => find(objects, 'StatefulSet', 'holdfast').spec.template
 const request = (objects = api.objects) => serverPod(objects).spec.containers[0].resources.requests?.memory
 
-/** As the StatefulSet's controller makes it. */
-function claim(pod: string, more: object = {}): void {
-  const metadata = { name: `data-${pod}`, labels: { 'app.kubernetes.io/component': 'server' }, ...more }
-  api.put({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata })
-}
+const podTemplates = (objects = api.objects) =>
+  Object.fromEntries(
+    objects.flatMap(({ metadata, spec }) => (spec?.template ? [[metadata.name, spec.template]] : [])),
+  )
 
 describe('a new release', () => {
   test('gets both, and its notes begin with the URL and say how to get undo', async () => {
@@ -90,11 +113,20 @@ describe('a new release', () => {
     [{ 'cluster.enabled': true }, 'receipt proxy', 'Give those clusterUri'],
     [{ 'follow.host': 'redis', 'auth.enabled': false }, 'receipt', 'URL: redis://holdfast-primary.'],
     [{ 'proxy.port': 9379 }, 'receipt', 'the port of clients'],
-    [{ proxy: null, 'services.proxy': null, 'server.resources': null }, 'receipt', 'are missing'],
+    [
+      { proxy: null, 'services.proxy': null, 'server.resources': null },
+      'receipt proxy',
+      'neither a memory limit',
+    ],
     [{ 'server.config.rename-command': ['KEYS ""', 'multi m'] }, 'receipt', 'needs multi'],
     [{ 'server.config.rename-command': 'KEYS ""', 'tls.enabled': true }, 'receipt proxy', 'URL: rediss:'],
     [{ extraObjects: [own] }, 'receipt', 'a proxy of their own'],
-    [{ tls: { enabled: true, existingSecret: 'later' } }, 'receipt', 'not known to cover'],
+    [
+      { tls: { enabled: true, existingSecret: 'later' }, 'rbac.create': false },
+      'receipt',
+      'not known to cover',
+    ],
+    [{ 'rbac.create': false }, 'receipt proxy', 'The proxy is on'],
     [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
   ]
 
@@ -153,14 +185,48 @@ describe('a new release', () => {
     })
   })
 
-  test('is what helm template renders with the file for Argo CD, and only with it', async () => {
-    expect(modes(render())).toBe('no')
-    await install(knownSecrets, chartDirectory)
-    const installed = parseManifest(await api.helm('get', 'manifest', 'holdfast'))
-    expect(render(knownSecrets, '--no-hooks', '-f', join(NEW, 'values-argocd.yaml'))).toEqual(
-      installed.filter(({ metadata }) => metadata.name !== 'holdfast-server-modes'),
-    )
+  test('is the same by helm template, unless it has no manager', async () => {
+    expect(modes(await managed(render()))).toBe('receipt proxy')
+    expect(modes(render({ 'rbac.create': false }))).toBe('no')
   })
+})
+
+test.each<Values>([{}, { 'cluster.enabled': true, 'tls.enabled': true, 'backup.to': 's3://bucket/shop' }])(
+  'with %j, no change of the route replaces a pod or changes a Secret',
+  async values => {
+    const secrets = () =>
+      ['auth', 'tls', 'bus', 'binding'].map(name => textsOf(api.objects, `holdfast-${name}`))
+    await install(values)
+    const before = [podTemplates(), secrets()]
+    await upgrade(values)
+    expect([podTemplates(), secrets()]).toEqual(before)
+    await sync(values)
+    expect([podTemplates(), secrets()]).toEqual(before)
+  },
+)
+
+describe.each([
+  ['helm', upgrade],
+  ['plain manifests', sync],
+])('by %s, a release without a manager keeps its logins, memory and URL', (_, route) => {
+  const check = async (values: Values, chart: string) => {
+    const facts = () => [
+      modes(),
+      maxmemory(),
+      binding(api.objects),
+      ...['auth', 'tls', 'bus'].map(name => textsOf(api.objects, `holdfast-${name}`)),
+    ]
+    await install(values, chart)
+    const before = facts()
+    for (const _ of [1, 2]) {
+      await route(values)
+      expect([facts(), manager.said]).toEqual([before, []])
+    }
+  }
+  test('of 0.4.0', () => check({}, OLD))
+  test('of 0.6.0', () => check({ 'backup.to': 's3://bucket/shop' }, UNMANAGED))
+  test('a cluster of 0.6.0', { tags: 'release' }, () => check({ 'cluster.enabled': true }, UNMANAGED))
+  if (route === upgrade) test('with TLS', () => check({ 'tls.enabled': true }, UNMANAGED))
 })
 
 const RESTORE = { 'backup.restore.from': 's3://bucket/shop' }
@@ -174,7 +240,7 @@ test('as a dependency that an upgrade adds, it is a new release', async () => {
   slimCopy(NEW, 'shop/charts/holdfast')
   await apply('upgrade', parent, { 'holdfast.backup.to': 's3://bucket/shop' })
   expect([modes(), maxmemory()]).toEqual(['receipt proxy', 564])
-  expect(JSON.stringify(api.objects)).toContain('shared-config yes')
+  expect(stateIn(api.objects)!.sharing).toBe('yes')
 })
 
 test('a release that has only lost its ConfigMap is not new', async () => {
@@ -186,17 +252,10 @@ test('a release that has only lost its ConfigMap is not new', async () => {
 
 test('an installation that has never come up is still new, and still has to be restored', async () => {
   const smaller = { ...RESTORE, 'server.replicas': 1 }
-  const setReady = (readyReplicas: number): void => {
-    find(api.objects, 'StatefulSet', 'holdfast').status = { replicas: 3, readyReplicas }
-  }
   await install(RESTORE)
-  const { metadata: roster } = find(api.objects, 'ConfigMap', 'holdfast-members')
-  setReady(1)
   await expect(upgrade(smaller)).rejects.toThrow('keeps its quorum writes')
-  setReady(0)
-  roster.annotations!['holdfast.io/founded'] = 'today'
-  await expect(upgrade(smaller)).rejects.toThrow('keeps its quorum writes')
-  delete roster.annotations!['holdfast.io/founded']
+  const state = JSON.stringify({ ...stateIn(api.objects), stage: 'new' })
+  find(api.objects, 'Secret', 'holdfast-state').data = { state: btoa(state) }
   await upgrade(smaller)
   expect([modes(), await restoresNow()]).toEqual(['no proxy', true])
   const hook = find(parseManifest(await api.helm('get', 'hooks', 'holdfast')), 'Pod', 'holdfast-restore')
@@ -206,7 +265,6 @@ test('an installation that has never come up is still new, and still has to be r
     [hook, 'Succeeded', false],
     [ofEarlierChart, 'Failed', false],
   ] as const) {
-    setReady(1)
     api.put({ ...pod, status: { phase } })
     await upgrade(smaller)
     expect(await restoresNow()).toBe(isRepeated)
@@ -232,7 +290,6 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
     expect(modes()).toBe(wanted)
     await upgrade()
     expect(modes()).toBe(wanted)
-    claim('holdfast-1')
     await helm('uninstall')
     await install()
     expect(modes()).toBe(wanted)
@@ -242,28 +299,31 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
 describe('a release keeps its modes', () => {
   describe('of 0.4.0', () => testKeeping({}, 'no', OLD))
   describe('of this chart', () => testKeeping({}, 'receipt proxy', NEW))
+  describe('of 0.6.0', { tags: 'release' }, () => testKeeping({}, 'receipt proxy', UNMANAGED))
   describe('of 0.4.0 with both', { tags: 'release' }, () =>
     testKeeping({ ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD),
   )
   describe('of this chart with neither', { tags: 'release' }, () => testKeeping(NEITHER, 'no', NEW))
 })
 
-test.each<[string, string, object]>([
-  ['kept', 'no', {}],
-  ['made by hand', 'receipt proxy', { labels: {} }],
-])('over a volume that is %s, with no record of modes, a release gets: %s', async (_, wanted, more) => {
-  await install({}, OLD)
+test.each([
+  ['0.4.0', 'no', OLD],
+  ['0.6.0', 'receipt proxy', UNMANAGED],
+])('over the volumes of %s a release gets: %s', async (_, wanted, chart) => {
+  await install({}, chart)
+  const { password } = binding(api.objects)
   await helm('uninstall')
-  claim('holdfast-0', more)
+  api.objects = api.objects.filter(({ kind }) => kind !== 'Secret')
   await install()
-  expect(modes()).toBe(wanted)
+  expect([modes(), binding(api.objects).password]).toEqual([wanted, password])
 })
 
-test('over kept volumes, the proxy yields to other values, and quorum writes name the ways out', async () => {
+test('over kept volumes, the proxy yields to other values, and quorum writes name the way out', async () => {
   await install()
   await helm('uninstall')
-  claim('holdfast-0')
-  await expect(install({ 'server.replicas': 2 })).rejects.toThrow('Delete them to begin empty')
+  await install({ 'server.replicas': 2 })
+  expect(manager.said).toEqual([expect.stringMatching(/needs 3 servers.*set server.quorumWrites=no/)])
+  await helm('uninstall')
   await install({ 'follow.host': 'redis', 'auth.enabled': false })
   expect(modes()).toBe('receipt')
 })
@@ -271,7 +331,7 @@ test('over kept volumes, the proxy yields to other values, and quorum writes nam
 test('once the volumes are deleted, a release is new again', async () => {
   await install(NEITHER)
   await helm('uninstall')
-  claim('holdfast-0', { deletionTimestamp: '2026-01-01T00:00:00Z' })
+  manager.volume = null
   await install()
   expect(modes()).toBe('receipt proxy')
 })
@@ -280,13 +340,12 @@ test("a release of another name takes over a cluster's volumes and mode", async 
   const values = {
     fullnameOverride: 'holdfast',
     'auth.enabled': false,
-    cluster: { enabled: true, existingSecret: 'bus' },
+    cluster: { enabled: true, secret: 'the-secret-of-the-bus' },
   }
   await install({ ...values, 'server.quorumWrites': 'fsync' })
-  claim('holdfast-shard-0-0')
   await helm('uninstall')
   await api.helm('install', 'other', NEW, '--disable-openapi-validation', ...valueArgs(values))
-  expect(modes()).toBe('fsync proxy')
+  expect(modes(await manager.settle(api.objects))).toBe('fsync proxy')
 })
 
 test('a running cluster gets the proxy only when it asks, and then keeps it and its maxmemory', async () => {
@@ -325,7 +384,6 @@ test.each<[string, number, Values, string]>([
   await install({ ...small, ...values }, chart)
   await upgrade(small)
   expect(maxmemory()).toBe(mebibytes)
-  claim('holdfast-0')
   await helm('uninstall')
   await install(small)
   expect(maxmemory()).toBe(mebibytes)
@@ -357,7 +415,7 @@ describe('room for backups', () => {
 
   test('is not taken from data whose size is unknown', async () => {
     await install({ ...backups, 'backup.restore.from': 's3://bucket/shop' })
-    expect([maxmemory(), maxmemory(render(backups))]).toEqual([672, 672])
+    expect([maxmemory(), maxmemory(await managed(render(backups)))]).toEqual([672, 564])
   })
 
   test.each(['1GB', 2 ** 30])('is requested, with a buffer of %s', size => {
@@ -403,7 +461,7 @@ test('a cache evicts and has no volumes, and no release changes between a cache 
   expect(find(api.objects, 'StatefulSet', 'holdfast').spec.volumeClaimTemplates).toBeUndefined()
   expect(serverPod().spec.containers[0].env).toContainEqual({ name: 'HOLDFAST_EPHEMERAL', value: 'yes' })
   await expect(upgrade()).rejects.toThrow('this release is a cache')
-  api = new ApiServer()
+  begin()
   await install()
   await expect(upgrade({ cache: true })).rejects.toThrow('this release is a store')
 })

@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { managed } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   chartDirectory,
@@ -79,8 +80,8 @@ test('all pods have one deployment-id, which follows from the names', () => {
     const text = JSON.stringify(render({ 'proxy.enabled': true, ...values }))
     return text.match(/(?<="HOLDFAST_DEPLOYMENT_ID","value":")[^"]*/g)!
   }
-  expect(idsOf({})).toEqual(Array(3).fill('holdfast.default'))
-  expect(idsOf({ deploymentId: 'former' })).toEqual(Array(3).fill('former'))
+  expect(idsOf({})).toEqual(Array(4).fill('holdfast.default'))
+  expect(idsOf({ deploymentId: 'former' })).toEqual(Array(4).fill('former'))
   const [a, b] = ['a', 'b'].map(last => idsOf({ namespaceOverride: last.padStart(63, 'n') })[0])
   expect(a).toHaveLength(64)
   expect(a).not.toBe(b)
@@ -96,29 +97,33 @@ test('a password is in Secrets only', () => {
   expect(made.metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' })
 })
 
-test('the binding holds a URI that is one, whatever the password', () => {
-  const password = 'p@ss/w:rd %?#+"\\ é'
-  const { uri = '' } = binding(render({ 'auth.password': password }))
-  expect(decodeURIComponent(new URL(uri).password)).toBe(password)
+test.each<Values>([
+  {},
+  { 'auth.enabled': false, 'proxy.enabled': false },
+  { 'cluster.enabled': true, 'services.proxy.port': 7000 },
+])('with %j the manager fills the binding as the chart does without one', async more => {
+  const password = `p@ss/w:rd %?#+"\\ é!'()*~-_.&=$,;😀`
+  const values = { 'auth.password': password, 'proxy.enabled': true, ...more }
+  const filled = binding(await managed(render(values)))
+  expect(filled).toEqual(binding(render({ ...values, 'rbac.create': false })))
+  expect(decodeURIComponent(new URL(filled.uri!).password)).toBe('auth.enabled' in more ? '' : password)
 })
 
 test('no Secret has stringData, whose removed keys would stay in the cluster', () => {
   const secrets = render({ ...knownSecrets, 'tls.enabled': true }).filter(({ kind }) => kind === 'Secret')
-  expect(secrets.map(secret => ['data' in secret, 'stringData' in secret])).toEqual([
-    [true, false],
-    [true, false],
-  ])
+  expect(secrets.map(secret => 'stringData' in secret)).toEqual([false, false, false, false])
 })
 
 test('the notes warn of a maxmemory whose resident memory may exceed the limit', () => {
   const notes = (values: Values) =>
     helm('install', 'holdfast', chartDirectory, '--dry-run=client', ...valueArgs(values)).text
-  expect(notes({ 'server.maxmemory': '800mb' })).toContain('which is 1096Mi. With a memory limit of 1Gi')
-  expect(notes({ 'server.maxmemory': '737MB' })).toMatch(/NOTES:(?!.*WARNING)/s)
-  expect(notes({ 'proxy.enabled': true })).toMatch(/NOTES:(?!.*WARNING)/s)
-  expect(notes({ 'proxy.enabled': true, 'server.resources.limits.memory': '512Mi' })).toContain(
-    'behind the proxy, which is 572Mi',
-  )
+  const direct = (maxmemory: string) => notes({ 'server.maxmemory': maxmemory, 'proxy.enabled': false })
+  expect(direct('800mb')).toContain('which is 1096Mi. With a memory limit of 1Gi')
+  expect(direct('737MB')).toMatch(/NOTES:(?!.*WARNING)/s)
+  const small = { 'proxy.enabled': true, 'server.resources.limits.memory': '512Mi' }
+  expect(notes(small)).toMatch(/NOTES:(?!.*WARNING)/s)
+  // Without a manager, nothing lowers maxmemory for the proxy.
+  expect(notes({ ...small, 'rbac.create': false })).toContain('behind the proxy, which is 572Mi')
 })
 
 test('maxmemory follows from the limit', () => {
@@ -140,7 +145,7 @@ test('maxmemory follows from the limit', () => {
     ])
   }
   expect(lines({ 'server.resources.limits.memory': '64Gi' })).toContain(`maxmemory ${30 * 2 ** 30}\n`)
-  expect(lines({ 'server.maxmemory': '800mb' })).toContain('maxmemory 800mb\n')
+  expect(lines({ 'server.maxmemory': '800mb' })).toContain(`maxmemory ${800 * 2 ** 20}\n`)
   expect(lines({ 'server.maxmemory': 800_000_000 })).toContain('maxmemory 800000000\n')
   expect(lines({ 'server.resources.limits': null })).toContain('maxmemory 0\n')
   expect(lines({ 'server.config': { save: '' } })).toContain('save ""\n')
@@ -176,35 +181,6 @@ test('kubectl drain meets no emptyDir, unless a value mounts the volume tmp', ()
   expect(spec.template.spec.volumes).toContainEqual({ name: 'tmp', emptyDir: {} })
 })
 
-test.each([
-  [
-    {},
-    'holdfast',
-    ['holdfast holdfast', 'holdfast-sentinel holdfast-sentinel', 'holdfast-check holdfast-sentinel'],
-  ],
-  [{ 'rbac.create': false }, undefined, ['holdfast holdfast']],
-  [{ 'serviceAccount.create': false, 'serviceAccount.name': 'ours' }, 'ours', ['holdfast ours']],
-  [
-    { 'cluster.enabled': true },
-    'holdfast-manager',
-    [
-      'holdfast-manager holdfast-manager',
-      ...['shard-0', 'shard-1', 'shard-2', 'check'].map(name => `holdfast-${name} holdfast`),
-    ],
-  ],
-  [{ 'cluster.enabled': true, 'serviceAccount.create': false }, 'holdfast', ['holdfast-manager holdfast']],
-])('with %j, no pod that only reads has a token that may change something', (values, writer, tokens) => {
-  const manifest = render({ ...knownSecrets, ...values })
-  const holders = manifest
-    .filter(object => JSON.stringify(object).includes('serviceAccountToken'))
-    .map(({ metadata, spec }) => `${metadata.name} ${(spec.template?.spec ?? spec).serviceAccountName}`)
-  expect(holders.sort()).toEqual(tokens.toSorted())
-  const bound = manifest.find(
-    ({ kind, metadata }) => kind === 'RoleBinding' && !/endpoints/.test(metadata.name),
-  )
-  expect(bound?.subjects.map(({ name }) => name).join()).toBe(writer)
-})
-
 test('monitoring is there where the cluster knows it', () => {
   const kinds = (...args: string[]) => render(knownSecrets, ...args).map(({ kind }) => kind)
   expect(kinds()).not.toContain('ServiceMonitor')
@@ -234,6 +210,7 @@ test('a PodMonitor replaces the ServiceMonitor, with the same token and jobs', (
         { regex: 'server', targetLabel: 'job', replacement: 'holdfast-data' },
       ],
     },
+    { port: 'proxy-control' },
   ])
 })
 
@@ -298,7 +275,7 @@ test.each([
   })
 })
 
-test('the notes name what there is', () => {
+test('the notes name what there is', async () => {
   const { code, text } = helm(
     'install',
     'holdfast',
@@ -314,7 +291,7 @@ test('the notes name what there is', () => {
   const secrets = [...notes.matchAll(/get secret --namespace default (\S+) .*\.data\.([^}]+)\}/g)]
   expect(secrets.map(([, , key]) => key)).toEqual(['uri', 'password', 'control-token'])
   for (const [, secret, key] of secrets) {
-    expect(find(byDefault, 'Secret', secret!).data).toHaveProperty(key!)
+    expect(find(await managed(byDefault), 'Secret', secret!).data).toHaveProperty(key!)
   }
 })
 

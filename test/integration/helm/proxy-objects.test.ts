@@ -1,5 +1,6 @@
 /* What the objects of the chart's proxy say. */
 import { expect, test } from 'vitest'
+import { managed } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   find,
@@ -16,8 +17,8 @@ const manifest = render(
 )
 const own = { 'app.kubernetes.io/component': 'proxy' }
 
-test('applications get the proxy, whose Service opens only their port', () => {
-  expect(binding(manifest).uri).toBe(
+test('applications get the proxy, whose Service opens only their port', async () => {
+  expect(binding(await managed(manifest)).uri).toBe(
     'rediss://default:of-the-test@holdfast-proxy.default.svc.cluster.local:6379',
   )
   expect(find(manifest, 'Service', 'holdfast-proxy').spec).toMatchObject({
@@ -43,14 +44,13 @@ test('Prometheus sends its token to no proxy, which has no HTTPS', () => {
 
 test('switching it on restarts no pod', () => {
   const sets = (objects: typeof manifest) => objects.filter(({ kind }) => kind === 'StatefulSet')
-  expect(sets(manifest)).toEqual(sets(render({ ...secure, proxy: null, 'services.proxy': null })))
+  expect(sets(manifest)).toEqual(sets(render({ ...secure, 'proxy.enabled': false })))
 })
 
 test.each<[Values, string]>([
   [{ 'proxy.crossShardWrites': false }, 'proxy.crossShardWrites: this applies only with cluster.enabled'],
   [{ 'proxy.pipelineOrder': 'slot' }, 'proxy.pipelineOrder: this applies only with cluster.enabled'],
   [{ 'proxy.controlPort': 6379 }, 'proxy.controlPort: 6379 is the port of clients, too'],
-  [{ 'services.proxy': null }, 'upgrade with --reset-then-reuse-values'],
 ])('the proxy refuses %j', (values, reason) => {
   expect(() => render({ 'proxy.enabled': true, ...values })).toThrow(reason)
 })
@@ -58,10 +58,10 @@ test.each<[Values, string]>([
 const cluster: Values = { ...secure, 'cluster.enabled': true, 'proxy.enabled': true }
 const proxyPod = (objects: typeof manifest) => find(objects, 'Deployment', 'holdfast-proxy').spec.template
 
-test("a cluster's binding has both the proxy and the nodes; scaling replaces no proxy", () => {
+test("a cluster's binding has both the proxy and the nodes; scaling replaces no proxy", async () => {
   const objects = render(cluster)
   const [proxy, nodes] = ['proxy', 'cluster'].map(name => `holdfast-${name}.default.svc.cluster.local`)
-  expect(binding(objects)).toMatchObject({
+  expect(binding(await managed(objects))).toMatchObject({
     host: proxy,
     uri: `rediss://default:of-the-test@${proxy}:6379`,
     clusterHost: nodes,
@@ -95,5 +95,5 @@ test('templates in extraObjects see what auto stands for', () => {
   const names = ['proxy.enabled', 'server.quorumWrites', 'server.resources.requests.memory']
   const data = { seen: names.map(name => `{{.Values.${name}}}`).join() }
   const extraObjects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' }, data }]
-  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'false,no,1013Mi' })
+  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'true,receipt,1013Mi' })
 })

@@ -1,9 +1,11 @@
 /* Starts on a disk that another file has filled. Each process sees its files on a tmpfs of its own. */
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { obstacle } from '../../lab/sandbox.ts'
+import { node } from '../../support/programs.ts'
 import { type ProcessOptions, startHoldfast, startSentinel } from '../../support/servers.ts'
 import { ask } from '../cli/tool.ts'
 
@@ -21,11 +23,12 @@ function newDirectory(): string {
   return directory
 }
 
+const UNSHARE = [...(process.getuid() === 0 ? [] : ['--map-root-user']), '--mount', 'sh', '-c', FILL, 'sh']
+
 async function startFull(start: typeof startHoldfast, options: ProcessOptions) {
-  const user = process.getuid() === 0 ? [] : ['--map-root-user']
   const started = await start({
     ...options,
-    wrapper: ['unshare', ...user, '--mount', 'sh', '-c', FILL, 'sh'],
+    wrapper: ['unshare', ...UNSHARE],
   })
   onTestFinished(() => started.kill9())
   const disk = `/proc/${started.pid}/cwd`
@@ -38,6 +41,20 @@ async function startFull(start: typeof startHoldfast, options: ProcessOptions) {
 }
 
 describe.skipIf(obstacle())('on a full disk', () => {
+  test('a pod rewrites a file that its volume has, and names one that it lacks', () => {
+    const cwd = newDirectory()
+    writeFileSync(join(cwd, 'old'), 'a longer text of the last start', { mode: 0o660 })
+    const urlOf = (path: string): URL => new URL(`../../../${path}`, import.meta.url)
+    const script = `
+      const { writePrivate } = await import('${urlOf('cli/kubernetes/volume.ts')}')
+      writePrivate('old', ['a', 'b'], 0o400)
+      console.log(fs.readFileSync('old', 'utf8'), fs.statSync('old').mode.toString(8))
+      try { writePrivate('new', ['a'], 0o400) } catch (error) { console.log(error.message) }`
+    const command = [node, '--import', `${urlOf('shared/io/typescript-modules.ts')}`, '-e', script]
+    const said = execFileSync('unshare', [...UNSHARE, ...command], { cwd, encoding: 'utf8' })
+    expect(said).toMatch(/^a\nb 100400\nCannot write new: .*space/)
+  })
+
   test('a server starts, also with a torn end of its log, which it keeps when there is room', async () => {
     const options = { directory: newDirectory(), args: ['--appendonly', 'yes', '--shared-config', 'yes'] }
     const before = await startHoldfast(options)

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest'
 import { sleep } from '../../../cli/io/ports.ts'
 import { Api } from '../../../cli/kubernetes/api.ts'
 import { clusterSteps } from '../../../cli/kubernetes/cluster/check-steps.ts'
-import { Manager } from '../../../cli/kubernetes/cluster/manager.ts'
+import { ShardKeeper } from '../../../cli/kubernetes/cluster/shard-keeper.ts'
 import type { Machine } from '../world/machine.ts'
 import { holdfast, ToolProcess } from '../world/tool-ports.ts'
 import { World } from '../world/world.ts'
@@ -69,7 +69,7 @@ class Release {
 
   private async manage(): Promise<string> {
     let log = ''
-    const manager = new Manager(this.env, line => (log += `${line}\n`))
+    const manager = new ShardKeeper(this.env, line => (log += `${line}\n`))
     for (let round = 0; round < ROUNDS_MAX && manager.pending !== null; round++)
       await sleep(await manager.round())
     expect(manager.pending, log).toBeNull()

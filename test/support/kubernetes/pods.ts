@@ -32,7 +32,13 @@ export class Pods {
   }
 
   configure(values: Values): void {
-    const common = { ...knownSecrets, 'server.sharedConfig': 'yes', 'server.config': { 'warm-up': 'no' } }
+    // Without a manager, the mounted configuration is all that a pod needs.
+    const common = {
+      ...knownSecrets,
+      'rbac.create': false,
+      'server.sharedConfig': 'yes',
+      'server.config': { 'warm-up': 'no' },
+    }
     const maps = render({ ...common, ...values }).filter(({ kind }) => kind === 'ConfigMap')
     this.configs = Object.assign({}, ...maps.map(map => map.data))
     this.files.write('password', PASSWORD)

@@ -53,6 +53,10 @@
             port: 6378
           - protocol: TCP
             port: 26379
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 9379
       - ports:
           - protocol: UDP
             port: 53
@@ -122,6 +126,139 @@
             port: 6378
           - protocol: TCP
             port: 26379
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 9379
+      - ports:
+          - protocol: UDP
+            port: 53
+          - protocol: TCP
+            port: 53
+          - protocol: UDP
+            port: 5353
+          - protocol: TCP
+            port: 5353
+      - ports:
+          - protocol: TCP
+            port: 443
+          - protocol: TCP
+            port: 6443
+          - protocol: TCP
+            port: 8443
+          - protocol: TCP
+            port: 16443
+- apiVersion: networking.k8s.io/v1
+  kind: NetworkPolicy
+  metadata:
+    name: holdfast-manager
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: manager
+  spec:
+    podSelector:
+      matchLabels:
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/instance: holdfast
+        app.kubernetes.io/component: manager
+    policyTypes:
+      - Ingress
+      - Egress
+    egress:
+      - to:
+          - podSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+        ports:
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 6378
+          - protocol: TCP
+            port: 26379
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 9379
+      - ports:
+          - protocol: UDP
+            port: 53
+          - protocol: TCP
+            port: 53
+          - protocol: UDP
+            port: 5353
+          - protocol: TCP
+            port: 5353
+      - ports:
+          - protocol: TCP
+            port: 443
+          - protocol: TCP
+            port: 6443
+          - protocol: TCP
+            port: 8443
+          - protocol: TCP
+            port: 16443
+- apiVersion: networking.k8s.io/v1
+  kind: NetworkPolicy
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+  spec:
+    podSelector:
+      matchLabels:
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/instance: holdfast
+        app.kubernetes.io/component: proxy
+    policyTypes:
+      - Ingress
+      - Egress
+    ingress:
+      - from:
+          - podSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+        ports:
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 9379
+      - ports:
+          - protocol: TCP
+            port: 6379
+      - ports:
+          - protocol: TCP
+            port: 9379
+    egress:
+      - to:
+          - podSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+        ports:
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 6378
+          - protocol: TCP
+            port: 26379
+          - protocol: TCP
+            port: 6379
+          - protocol: TCP
+            port: 9379
       - ports:
           - protocol: UDP
             port: 53
@@ -180,10 +317,42 @@
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/instance: holdfast
         app.kubernetes.io/component: sentinel
+- apiVersion: policy/v1
+  kind: PodDisruptionBudget
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+  spec:
+    maxUnavailable: 1
+    unhealthyPodEvictionPolicy: AlwaysAllow
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/instance: holdfast
+        app.kubernetes.io/component: proxy
 - apiVersion: v1
   kind: ServiceAccount
   metadata:
     name: holdfast
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  automountServiceAccountToken: false
+- apiVersion: v1
+  kind: ServiceAccount
+  metadata:
+    name: holdfast-manager
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -205,9 +374,9 @@
       helm.sh/chart: holdfast-0.7.0
   automountServiceAccountToken: false
 - apiVersion: v1
-  kind: Secret
+  kind: ServiceAccount
   metadata:
-    name: holdfast-auth
+    name: holdfast-proxy
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -215,14 +384,7 @@
       app.kubernetes.io/version: 0.7.0
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.7.0
-    annotations:
-      argocd.argoproj.io/compare-options: IgnoreExtraneous
-      argocd.argoproj.io/sync-options: Prune=false,Delete=false
-      helm.sh/resource-policy: keep
-  type: Opaque
-  data:
-    password: b2YtdGhlLXRlc3Q=
-    control-token: dG9rZW4tb2YtdGhlLXRlc3Q=
+  automountServiceAccountToken: false
 - apiVersion: v1
   kind: Secret
   metadata:
@@ -236,9 +398,8 @@
       helm.sh/chart: holdfast-0.7.0
   type: servicebinding.io/redis
   data:
-    host: aG9sZGZhc3QtcHJpbWFyeS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
-    password: b2YtdGhlLXRlc3Q=
-    port: NjM3OQ==
+    passwordSecret: aG9sZGZhc3QtYXV0aA==
+    passwordSecretKey: cGFzc3dvcmQ=
     primaryName: bXltYXN0ZXI=
     provider: aG9sZGZhc3Q=
     replicaHost: aG9sZGZhc3QtcmVwbGljYS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
@@ -247,8 +408,35 @@
     sentinelPort: MjYzNzk=
     sentinels: aG9sZGZhc3Qtc2VudGluZWwtMC5ob2xkZmFzdC1zZW50aW5lbHMuZGVmYXVsdC5zdmMuY2x1c3Rlci5sb2NhbDoyNjM3OSxob2xkZmFzdC1zZW50aW5lbC0xLmhvbGRmYXN0LXNlbnRpbmVscy5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2FsOjI2Mzc5LGhvbGRmYXN0LXNlbnRpbmVsLTIuaG9sZGZhc3Qtc2VudGluZWxzLmRlZmF1bHQuc3ZjLmNsdXN0ZXIubG9jYWw6MjYzNzk=
     type: cmVkaXM=
-    uri: cmVkaXM6Ly9kZWZhdWx0Om9mLXRoZS10ZXN0QGhvbGRmYXN0LXByaW1hcnkuZGVmYXVsdC5zdmMuY2x1c3Rlci5sb2NhbDo2Mzc5
     username: ZGVmYXVsdA==
+- apiVersion: v1
+  kind: Secret
+  metadata:
+    name: holdfast-auth
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+    annotations:
+      argocd.argoproj.io/sync-options: Prune=false,Delete=false
+      helm.sh/resource-policy: keep
+  data:
+    control-token: dG9rZW4tb2YtdGhlLXRlc3Q=
+    password: b2YtdGhlLXRlc3Q=
+- apiVersion: v1
+  kind: Secret
+  metadata:
+    name: holdfast-state
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -261,6 +449,7 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.7.0
   data:
+    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
       holdfast-1.holdfast-data.default.svc.cluster.local:6379
@@ -269,20 +458,6 @@
       holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379
       holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379
       holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-- apiVersion: v1
-  kind: ConfigMap
-  metadata:
-    name: holdfast-revision
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-      app.kubernetes.io/component: primary-last
-  data:
-    servers: 0cc5058746b17ea8cd538ee262f356e2b7e561c278f8641fa99a1e5d002f414b
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -303,6 +478,8 @@
     sentinel.conf: >
       port 26379
 
+      tls-auth-clients no
+
       control-port 29379
 
       control-anonymous-reads no
@@ -321,6 +498,8 @@
       sentinel failover-timeout mymaster 60000
 
       sentinel parallel-syncs mymaster 1
+
+      # Further directives
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -336,6 +515,7 @@
   data:
     server.conf: |
       port 6379
+      tls-auth-clients no
       primary-port 6378
       control-port 9379
       control-anonymous-reads no
@@ -344,12 +524,119 @@
       appendonly yes
       save ""
       appendfsync everysec
+      # The manager decides what `auto` means.
       repl-diskless-sync-delay 0
       busy-reply-threshold 25000
       tcp-backlog 4096
       shutdown-timeout 10
       shutdown-on-sigterm failover
       shutdown-successor holdfast-0.holdfast-data.default.svc.cluster.local:6379
+      # Further directives
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata:
+    name: holdfast-endpoints
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  rules:
+    - apiGroups:
+        - discovery.k8s.io
+      resources:
+        - endpointslices
+      verbs:
+        - list
+        - watch
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - list
+        - watch
+      resourceNames:
+        - holdfast-state
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata:
+    name: holdfast-manager
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  rules:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - get
+        - patch
+      resourceNames:
+        - holdfast-state
+        - holdfast-binding
+        - holdfast-auth
+        - holdfast-tls
+        - holdfast-bus
+    - apiGroups:
+        - ""
+      resources:
+        - configmaps
+      verbs:
+        - get
+        - list
+      resourceNames:
+        - holdfast-members
+        - holdfast-server-modes
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+      verbs:
+        - list
+    - apiGroups:
+        - apps
+      resources:
+        - statefulsets
+      verbs:
+        - list
+    - apiGroups:
+        - ""
+      resources:
+        - events
+      verbs:
+        - create
+    - apiGroups:
+        - ""
+      resources:
+        - pods/eviction
+      verbs:
+        - create
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: Role
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  rules:
+    - apiGroups:
+        - ""
+      resources:
+        - pods/eviction
+      verbs:
+        - create
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
   metadata:
@@ -362,6 +649,14 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.7.0
   rules:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - patch
+      resourceNames:
+        - holdfast-state
     - apiGroups:
         - ""
       resources:
@@ -410,28 +705,9 @@
       resourceNames:
         - holdfast-members
 - apiVersion: rbac.authorization.k8s.io/v1
-  kind: Role
-  metadata:
-    name: holdfast-endpoints
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-  rules:
-    - apiGroups:
-        - discovery.k8s.io
-      resources:
-        - endpointslices
-      verbs:
-        - list
-        - watch
-- apiVersion: rbac.authorization.k8s.io/v1
   kind: RoleBinding
   metadata:
-    name: holdfast-label
+    name: holdfast-endpoints
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -442,33 +718,123 @@
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
-    name: holdfast-label
+    name: holdfast-endpoints
   subjects:
     - kind: ServiceAccount
       name: holdfast
       namespace: default
-- apiVersion: rbac.authorization.k8s.io/v1
-  kind: RoleBinding
-  metadata:
-    name: holdfast-endpoints
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-  roleRef:
-    apiGroup: rbac.authorization.k8s.io
-    kind: Role
-    name: holdfast-endpoints
-  subjects:
     - kind: ServiceAccount
-      name: holdfast
+      name: holdfast-manager
       namespace: default
     - kind: ServiceAccount
       name: holdfast-sentinel
       namespace: default
+    - kind: ServiceAccount
+      name: holdfast-proxy
+      namespace: default
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata:
+    name: holdfast-manager
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  roleRef:
+    apiGroup: rbac.authorization.k8s.io
+    kind: Role
+    name: holdfast-manager
+  subjects:
+    - kind: ServiceAccount
+      name: holdfast-manager
+      namespace: default
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  roleRef:
+    apiGroup: rbac.authorization.k8s.io
+    kind: Role
+    name: holdfast-proxy
+  subjects:
+    - kind: ServiceAccount
+      name: holdfast-proxy
+      namespace: default
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: RoleBinding
+  metadata:
+    name: holdfast-label
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+  roleRef:
+    apiGroup: rbac.authorization.k8s.io
+    kind: Role
+    name: holdfast-label
+  subjects:
+    - kind: ServiceAccount
+      name: holdfast
+      namespace: default
+- apiVersion: v1
+  kind: Service
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+  spec:
+    type: ClusterIP
+    selector:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/component: proxy
+    ports:
+      - name: redis
+        port: 6379
+        targetPort: redis
+- apiVersion: v1
+  kind: Service
+  metadata:
+    name: holdfast-proxies
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+      holdfast.io/metrics: yes
+  spec:
+    clusterIP: None
+    publishNotReadyAddresses: true
+    selector:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/component: proxy
+    ports:
+      - name: proxy-control
+        port: 9379
+        targetPort: proxy-control
 - apiVersion: v1
   kind: Service
   metadata:
@@ -592,6 +958,438 @@
         port: 26379
         targetPort: sentinel
 - apiVersion: apps/v1
+  kind: Deployment
+  metadata:
+    name: holdfast-manager
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: manager
+  spec:
+    replicas: 1
+    strategy:
+      type: Recreate
+    progressDeadlineSeconds: 86400
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/instance: holdfast
+        app.kubernetes.io/component: manager
+    template:
+      metadata:
+        labels:
+          app.kubernetes.io/name: holdfast
+          app.kubernetes.io/instance: holdfast
+          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/component: manager
+      spec:
+        terminationGracePeriodSeconds: 10
+        serviceAccountName: holdfast-manager
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          fsGroup: 65532
+          fsGroupChangePolicy: OnRootMismatch
+          runAsGroup: 65532
+          runAsNonRoot: true
+          runAsUser: 65532
+          seccompProfile:
+            type: RuntimeDefault
+        containers:
+          - name: manager
+            command:
+              - node
+              - /app/kubernetes/main.js
+              - manager
+            resources:
+              limits:
+                memory: 256Mi
+              requests:
+                cpu: 50m
+                memory: 128Mi
+            image: holdfast:0.7.0
+            imagePullPolicy: IfNotPresent
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                  - ALL
+              privileged: false
+              readOnlyRootFilesystem: true
+            env:
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
+              - name: HOLDFAST_ZONE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.labels['topology.kubernetes.io/zone']
+              - name: POD_IP
+                valueFrom:
+                  fieldRef:
+                    fieldPath: status.podIP
+              - name: POD_NAME
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.name
+              - name: POD_NAMESPACE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.namespace
+              - name: HOLDFAST_CONTROL_TOKEN_FILE
+                value: /etc/holdfast/auth/control-token
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
+              - name: HOLDFAST_FULLNAME
+                value: holdfast
+              - name: HOLDFAST_PASSWORD_FILE
+                value: /etc/holdfast/auth/password
+              - name: HOLDFAST_PRIMARY_NAME
+                value: mymaster
+              - name: HOLDFAST_PRIMARY_SERVICE
+                value: holdfast-primary.default.svc.cluster.local:6379
+              - name: HOLDFAST_RELEASE
+                value: holdfast
+              - name: HOLDFAST_RUN
+                value: /dev/shm/holdfast
+              - name: HOLDFAST_SENTINELS
+                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+              - name: HOLDFAST_STATE
+                value: holdfast-state
+              - name: HOLDFAST_STATE_FILE
+                value: /etc/holdfast/state/state
+              - name: HOLDFAST_VALUES
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+              - name: HOLDFAST_SERVICE_ACCOUNT
+                value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
+              - name: HOLDFAST_DOMAIN
+                value: holdfast-data.default.svc.cluster.local
+              - name: HOLDFAST_PORT
+                value: "6379"
+              - name: HOLDFAST_PROBE_PORT
+                value: "9379"
+              - name: HOLDFAST_ROSTER
+                value: holdfast-members
+            ports:
+              - name: probes
+                containerPort: 9379
+            livenessProbe:
+              httpGet:
+                path: /healthz
+                port: probes
+              periodSeconds: 10
+              timeoutSeconds: 5
+              failureThreshold: 6
+            readinessProbe:
+              httpGet:
+                path: /readyz
+                port: probes
+              periodSeconds: 2
+              timeoutSeconds: 5
+              failureThreshold: 1
+            startupProbe:
+              httpGet:
+                path: /healthz
+                port: probes
+              periodSeconds: 1
+              timeoutSeconds: 5
+              failureThreshold: 300
+            volumeMounts:
+              - name: auth
+                mountPath: /etc/holdfast/auth
+                readOnly: true
+              - name: holdfast-state
+                mountPath: /etc/holdfast/state
+                readOnly: true
+              - name: token
+                mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+                readOnly: true
+        volumes:
+          - name: auth
+            secret:
+              defaultMode: 288
+              items:
+                - key: password
+                  path: password
+                - key: control-token
+                  path: control-token
+              optional: true
+              secretName: holdfast-auth
+          - name: holdfast-state
+            secret:
+              defaultMode: 288
+              items:
+                - key: state
+                  path: state
+              optional: true
+              secretName: holdfast-state
+          - name: token
+            projected:
+              defaultMode: 440
+              sources:
+                - serviceAccountToken:
+                    path: token
+                    expirationSeconds: 3600
+                - configMap:
+                    name: kube-root-ca.crt
+                    items:
+                      - key: ca.crt
+                        path: ca.crt
+- apiVersion: apps/v1
+  kind: Deployment
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+  spec:
+    replicas: 2
+    strategy:
+      rollingUpdate:
+        maxSurge: 1
+        maxUnavailable: 0
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: holdfast
+        app.kubernetes.io/instance: holdfast
+        app.kubernetes.io/component: proxy
+    template:
+      metadata:
+        labels:
+          app.kubernetes.io/name: holdfast
+          app.kubernetes.io/instance: holdfast
+          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/component: proxy
+      spec:
+        terminationGracePeriodSeconds: 20
+        serviceAccountName: holdfast-proxy
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          fsGroup: 65532
+          fsGroupChangePolicy: OnRootMismatch
+          runAsGroup: 65532
+          runAsNonRoot: true
+          runAsUser: 65532
+          seccompProfile:
+            type: RuntimeDefault
+        affinity:
+          podAntiAffinity:
+            preferredDuringSchedulingIgnoredDuringExecution:
+              - weight: 100
+                podAffinityTerm:
+                  topologyKey: kubernetes.io/hostname
+                  labelSelector:
+                    matchLabels:
+                      app.kubernetes.io/name: holdfast
+                      app.kubernetes.io/instance: holdfast
+                      app.kubernetes.io/component: proxy
+        topologySpreadConstraints:
+          - maxSkew: 1
+            topologyKey: topology.kubernetes.io/zone
+            whenUnsatisfiable: ScheduleAnyway
+            labelSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+                app.kubernetes.io/component: proxy
+            matchLabelKeys:
+              - pod-template-hash
+          - maxSkew: 1
+            topologyKey: kubernetes.io/hostname
+            whenUnsatisfiable: ScheduleAnyway
+            labelSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+                app.kubernetes.io/component: proxy
+            matchLabelKeys:
+              - pod-template-hash
+        containers:
+          - name: proxy
+            command:
+              - node
+              - /app/kubernetes/main.js
+              - proxy
+            args:
+              - --bind
+              - "* -::*"
+              - --control-bind
+              - "* -::*"
+              - --control-port
+              - "9379"
+              - --drain-timeout
+              - "10000"
+              - --hold-timeout
+              - "30000"
+              - --port
+              - "6379"
+              - --primary-name
+              - mymaster
+              - --sentinels
+              - holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+              - --tcp-backlog
+              - "4096"
+              - --tls-auth-clients
+              - no
+            image: holdfast:0.7.0
+            imagePullPolicy: IfNotPresent
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                  - ALL
+              privileged: false
+              readOnlyRootFilesystem: true
+            env:
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
+              - name: HOLDFAST_ZONE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.labels['topology.kubernetes.io/zone']
+              - name: POD_IP
+                valueFrom:
+                  fieldRef:
+                    fieldPath: status.podIP
+              - name: POD_NAME
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.name
+              - name: POD_NAMESPACE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.namespace
+              - name: HOLDFAST_CONTROL_TOKEN_FILE
+                value: /etc/holdfast/auth/control-token
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
+              - name: HOLDFAST_FULLNAME
+                value: holdfast
+              - name: HOLDFAST_PASSWORD_FILE
+                value: /etc/holdfast/auth/password
+              - name: HOLDFAST_PRIMARY_NAME
+                value: mymaster
+              - name: HOLDFAST_PRIMARY_SERVICE
+                value: holdfast-primary.default.svc.cluster.local:6379
+              - name: HOLDFAST_RELEASE
+                value: holdfast
+              - name: HOLDFAST_RUN
+                value: /dev/shm/holdfast
+              - name: HOLDFAST_SENTINELS
+                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+              - name: HOLDFAST_STATE
+                value: holdfast-state
+              - name: HOLDFAST_STATE_FILE
+                value: /etc/holdfast/state/state
+              - name: HOLDFAST_VALUES
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+              - name: HOLDFAST_SERVICE_ACCOUNT
+                value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local,holdfast-proxy.default.svc.cluster.local
+              - name: HOLDFAST_ANNOUNCE_URL
+                value: redis://holdfast-proxy.default.svc.cluster.local:6379
+              - name: HOLDFAST_PORT
+                value: "6379"
+              - name: HOLDFAST_PROBE_PORT
+                value: "9379"
+              - name: HOLDFAST_SERVER_PORT
+                value: "6379"
+            ports:
+              - name: redis
+                containerPort: 6379
+              - name: proxy-control
+                containerPort: 9379
+            livenessProbe:
+              httpGet:
+                path: /healthz
+                port: proxy-control
+              periodSeconds: 10
+              timeoutSeconds: 5
+              failureThreshold: 6
+            readinessProbe:
+              httpGet:
+                path: /readyz
+                port: proxy-control
+              periodSeconds: 2
+              timeoutSeconds: 5
+              failureThreshold: 3
+            startupProbe:
+              httpGet:
+                path: /healthz
+                port: proxy-control
+              periodSeconds: 1
+              timeoutSeconds: 5
+              failureThreshold: 300
+            lifecycle:
+              preStop:
+                exec:
+                  command:
+                    - sleep
+                    - "5"
+            resources:
+              limits:
+                memory: 1Gi
+              requests:
+                cpu: 100m
+                memory: 128Mi
+            volumeMounts:
+              - name: auth
+                mountPath: /etc/holdfast/auth
+                readOnly: true
+              - name: holdfast-state
+                mountPath: /etc/holdfast/state
+                readOnly: true
+              - name: token
+                mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+                readOnly: true
+        volumes:
+          - name: auth
+            secret:
+              defaultMode: 288
+              items:
+                - key: password
+                  path: password
+                - key: control-token
+                  path: control-token
+              optional: true
+              secretName: holdfast-auth
+          - name: holdfast-state
+            secret:
+              defaultMode: 288
+              items:
+                - key: state
+                  path: state
+              optional: true
+              secretName: holdfast-state
+          - name: token
+            projected:
+              defaultMode: 440
+              sources:
+                - serviceAccountToken:
+                    path: token
+                    expirationSeconds: 3600
+                - configMap:
+                    name: kube-root-ca.crt
+                    items:
+                      - key: ca.crt
+                        path: ca.crt
+- apiVersion: apps/v1
   kind: StatefulSet
   metadata:
     name: holdfast-sentinel
@@ -626,12 +1424,12 @@
           app.kubernetes.io/version: 0.7.0
           app.kubernetes.io/component: sentinel
         annotations:
-          checksum/config: 2bc35cff9ff6da2f133accb400b44235bbb3d70cfc6249b780b3b5d4477db830
+          checksum/config: ad9a57081d0ec4198464795689d43ec85fda0dd0d402f29f891597a599ae31a9
       spec:
+        terminationGracePeriodSeconds: 15
         serviceAccountName: holdfast-sentinel
         automountServiceAccountToken: false
         enableServiceLinks: false
-        terminationGracePeriodSeconds: 15
         securityContext:
           fsGroup: 65532
           fsGroupChangePolicy: OnRootMismatch
@@ -662,13 +1460,32 @@
                 app.kubernetes.io/component: sentinel
         containers:
           - name: sentinel
-            image: holdfast:0.7.0
-            imagePullPolicy: IfNotPresent
             command:
               - node
               - /app/kubernetes/main.js
               - sentinel
+            image: holdfast:0.7.0
+            imagePullPolicy: IfNotPresent
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                  - ALL
+              privileged: false
+              readOnlyRootFilesystem: true
             env:
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
+              - name: HOLDFAST_ZONE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.labels['topology.kubernetes.io/zone']
+              - name: POD_IP
+                valueFrom:
+                  fieldRef:
+                    fieldPath: status.podIP
               - name: POD_NAME
                 valueFrom:
                   fieldRef:
@@ -677,44 +1494,50 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: metadata.namespace
-              - name: POD_IP
-                valueFrom:
-                  fieldRef:
-                    fieldPath: status.podIP
-              - name: HOLDFAST_MACHINE
-                valueFrom:
-                  fieldRef:
-                    fieldPath: spec.nodeName
-              - name: HOLDFAST_DEPLOYMENT_ID
-                value: holdfast.default
               - name: HOLDFAST_BIND
                 value: "* -::*"
-              - name: HOLDFAST_DATA
-                value: /data
-              - name: TMPDIR
-                value: /data
               - name: HOLDFAST_CONFIG
                 value: /etc/holdfast/config/sentinel.conf
-              - name: HOLDFAST_PRIMARY_NAME
-                value: mymaster
-              - name: HOLDFAST_SENTINELS
-                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-              - name: HOLDFAST_FOUND_WITHIN_SECONDS
-                value: "35"
-              - name: HOLDFAST_PASSWORD_FILE
-                value: /etc/holdfast/auth/password
               - name: HOLDFAST_CONTROL_TOKEN_FILE
                 value: /etc/holdfast/auth/control-token
+              - name: HOLDFAST_DATA
+                value: /data
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
+              - name: HOLDFAST_FULLNAME
+                value: holdfast
+              - name: HOLDFAST_PASSWORD_FILE
+                value: /etc/holdfast/auth/password
+              - name: HOLDFAST_PRIMARY_NAME
+                value: mymaster
+              - name: HOLDFAST_PRIMARY_SERVICE
+                value: holdfast-primary.default.svc.cluster.local:6379
+              - name: HOLDFAST_RELEASE
+                value: holdfast
+              - name: HOLDFAST_RUN
+                value: /dev/shm/holdfast
+              - name: HOLDFAST_SENTINELS
+                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+              - name: HOLDFAST_STATE
+                value: holdfast-state
+              - name: HOLDFAST_STATE_FILE
+                value: /etc/holdfast/state/state
+              - name: HOLDFAST_VALUES
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+              - name: HOLDFAST_SERVICE_ACCOUNT
+                value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
+              - name: TMPDIR
+                value: /data
+              - name: HOLDFAST_FOUND_WITHIN_SECONDS
+                value: "35"
               - name: HOLDFAST_DOMAIN
                 value: holdfast-sentinels.default.svc.cluster.local
               - name: HOLDFAST_PORT
                 value: "26379"
               - name: HOLDFAST_SERVERS_FILE
                 value: /etc/holdfast/config/servers
-              - name: HOLDFAST_SERVICE_ACCOUNT
-                value: /var/run/secrets/kubernetes.io/serviceaccount
-              - name: HOLDFAST_SERVICES
-                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
             ports:
               - name: sentinel
                 containerPort: 26379
@@ -750,13 +1573,6 @@
               requests:
                 cpu: 50m
                 memory: 128Mi
-            securityContext:
-              allowPrivilegeEscalation: false
-              capabilities:
-                drop:
-                  - ALL
-              privileged: false
-              readOnlyRootFilesystem: true
             volumeMounts:
               - name: data
                 mountPath: /data
@@ -765,6 +1581,9 @@
                 readOnly: true
               - name: auth
                 mountPath: /etc/holdfast/auth
+                readOnly: true
+              - name: holdfast-state
+                mountPath: /etc/holdfast/state
                 readOnly: true
               - name: token
                 mountPath: /var/run/secrets/kubernetes.io/serviceaccount
@@ -775,13 +1594,22 @@
               name: holdfast-sentinel
           - name: auth
             secret:
-              secretName: holdfast-auth
-              defaultMode: 440
+              defaultMode: 288
               items:
                 - key: password
                   path: password
                 - key: control-token
                   path: control-token
+              optional: true
+              secretName: holdfast-auth
+          - name: holdfast-state
+            secret:
+              defaultMode: 288
+              items:
+                - key: state
+                  path: state
+              optional: true
+              secretName: holdfast-state
           - name: token
             projected:
               defaultMode: 440
@@ -842,12 +1670,12 @@
           app.kubernetes.io/version: 0.7.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: a310c27dd1fb7c22df3b76047275ee0c36cd6644e768b7b87a400ee7d5adc4e1
+          checksum/config: eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314
       spec:
+        terminationGracePeriodSeconds: 110
         serviceAccountName: holdfast
         automountServiceAccountToken: false
         enableServiceLinks: false
-        terminationGracePeriodSeconds: 110
         securityContext:
           fsGroup: 65532
           fsGroupChangePolicy: OnRootMismatch
@@ -878,13 +1706,32 @@
                 app.kubernetes.io/component: server
         containers:
           - name: server
-            image: holdfast:0.7.0
-            imagePullPolicy: IfNotPresent
             command:
               - node
               - /app/kubernetes/main.js
               - server
+            image: holdfast:0.7.0
+            imagePullPolicy: IfNotPresent
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities:
+                drop:
+                  - ALL
+              privileged: false
+              readOnlyRootFilesystem: true
             env:
+              - name: HOLDFAST_MACHINE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: spec.nodeName
+              - name: HOLDFAST_ZONE
+                valueFrom:
+                  fieldRef:
+                    fieldPath: metadata.labels['topology.kubernetes.io/zone']
+              - name: POD_IP
+                valueFrom:
+                  fieldRef:
+                    fieldPath: status.podIP
               - name: POD_NAME
                 valueFrom:
                   fieldRef:
@@ -893,38 +1740,50 @@
                 valueFrom:
                   fieldRef:
                     fieldPath: metadata.namespace
-              - name: POD_IP
-                valueFrom:
-                  fieldRef:
-                    fieldPath: status.podIP
-              - name: HOLDFAST_MACHINE
-                valueFrom:
-                  fieldRef:
-                    fieldPath: spec.nodeName
-              - name: HOLDFAST_DEPLOYMENT_ID
-                value: holdfast.default
               - name: HOLDFAST_BIND
                 value: "* -::*"
-              - name: HOLDFAST_DATA
-                value: /data
-              - name: TMPDIR
-                value: /data
               - name: HOLDFAST_CONFIG
                 value: /etc/holdfast/config/server.conf
-              - name: HOLDFAST_PRIMARY_NAME
-                value: mymaster
-              - name: HOLDFAST_SENTINELS
-                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-              - name: HOLDFAST_FOUND_WITHIN_SECONDS
-                value: "35"
-              - name: HOLDFAST_PASSWORD_FILE
-                value: /etc/holdfast/auth/password
               - name: HOLDFAST_CONTROL_TOKEN_FILE
                 value: /etc/holdfast/auth/control-token
+              - name: HOLDFAST_DATA
+                value: /data
+              - name: HOLDFAST_DEPLOYMENT_ID
+                value: holdfast.default
+              - name: HOLDFAST_FULLNAME
+                value: holdfast
+              - name: HOLDFAST_PASSWORD_FILE
+                value: /etc/holdfast/auth/password
+              - name: HOLDFAST_PRIMARY_NAME
+                value: mymaster
+              - name: HOLDFAST_PRIMARY_SERVICE
+                value: holdfast-primary.default.svc.cluster.local:6379
+              - name: HOLDFAST_RELEASE
+                value: holdfast
+              - name: HOLDFAST_RUN
+                value: /dev/shm/holdfast
+              - name: HOLDFAST_SENTINELS
+                value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+              - name: HOLDFAST_STATE
+                value: holdfast-state
+              - name: HOLDFAST_STATE_FILE
+                value: /etc/holdfast/state/state
+              - name: HOLDFAST_VALUES
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false,"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"open":["quorum-writes"]}'
+              - name: HOLDFAST_SERVICE_ACCOUNT
+                value: /var/run/secrets/kubernetes.io/serviceaccount
+              - name: HOLDFAST_SERVICES
+                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
+              - name: TMPDIR
+                value: /data
+              - name: HOLDFAST_MEMORY_LIMIT
+                value: "1073741824"
               - name: HOLDFAST_DOMAIN
                 value: holdfast-data.default.svc.cluster.local
               - name: HOLDFAST_PORT
                 value: "6379"
+              - name: HOLDFAST_FOUND_WITHIN_SECONDS
+                value: "35"
               - name: HOLDFAST_ROLE_LABEL
                 value: holdfast.io/role
               - name: HOLDFAST_PRIMARY_PORT
@@ -937,10 +1796,6 @@
                 value: holdfast-members
               - name: HOLDFAST_STATEFUL_SETS
                 value: holdfast,holdfast-sentinel
-              - name: HOLDFAST_SERVICE_ACCOUNT
-                value: /var/run/secrets/kubernetes.io/serviceaccount
-              - name: HOLDFAST_SERVICES
-                value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
             ports:
               - name: redis
                 containerPort: 6379
@@ -978,13 +1833,6 @@
               requests:
                 cpu: 250m
                 memory: 1013Mi
-            securityContext:
-              allowPrivilegeEscalation: false
-              capabilities:
-                drop:
-                  - ALL
-              privileged: false
-              readOnlyRootFilesystem: true
             volumeMounts:
               - name: data
                 mountPath: /data
@@ -994,11 +1842,14 @@
               - name: auth
                 mountPath: /etc/holdfast/auth
                 readOnly: true
-              - name: holdfast-members
-                mountPath: /etc/holdfast/members
+              - name: holdfast-state
+                mountPath: /etc/holdfast/state
                 readOnly: true
               - name: token
                 mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+                readOnly: true
+              - name: holdfast-members
+                mountPath: /etc/holdfast/members
                 readOnly: true
         volumes:
           - name: config
@@ -1006,16 +1857,22 @@
               name: holdfast-server
           - name: auth
             secret:
-              secretName: holdfast-auth
-              defaultMode: 440
+              defaultMode: 288
               items:
                 - key: password
                   path: password
                 - key: control-token
                   path: control-token
-          - name: holdfast-members
-            configMap:
-              name: holdfast-members
+              optional: true
+              secretName: holdfast-auth
+          - name: holdfast-state
+            secret:
+              defaultMode: 288
+              items:
+                - key: state
+                  path: state
+              optional: true
+              secretName: holdfast-state
           - name: token
             projected:
               defaultMode: 440
@@ -1028,6 +1885,9 @@
                     items:
                       - key: ca.crt
                         path: ca.crt
+          - name: holdfast-members
+            configMap:
+              name: holdfast-members
     volumeClaimTemplates:
       - metadata:
           name: data
@@ -1041,185 +1901,3 @@
           resources:
             requests:
               storage: 8Gi
-- apiVersion: v1
-  kind: Pod
-  metadata:
-    name: holdfast-primary-last
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-      app.kubernetes.io/component: primary-last
-      sidecar.istio.io/inject: "false"
-    annotations:
-      linkerd.io/inject: disabled
-      helm.sh/hook: pre-upgrade,pre-rollback
-      helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-  spec:
-    restartPolicy: Never
-    automountServiceAccountToken: false
-    enableServiceLinks: false
-    securityContext:
-      fsGroup: 65532
-      fsGroupChangePolicy: OnRootMismatch
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    containers:
-      - name: primary-last
-        command:
-          - node
-          - /app/kubernetes/main.js
-          - primary-last
-        image: holdfast:0.7.0
-        imagePullPolicy: IfNotPresent
-        resources:
-          limits:
-            memory: 256Mi
-          requests:
-            cpu: 50m
-            memory: 128Mi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-              - ALL
-          privileged: false
-          readOnlyRootFilesystem: true
-        env:
-          - name: HOLDFAST_PRIMARY_NAME
-            value: mymaster
-          - name: HOLDFAST_SENTINELS
-            value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-          - name: HOLDFAST_PASSWORD_FILE
-            value: /etc/holdfast/auth/password
-          - name: HOLDFAST_LAST_SERVER
-            value: holdfast-0.holdfast-data.default.svc.cluster.local:6379
-          - name: HOLDFAST_REVISION
-            value: 0cc5058746b17ea8cd538ee262f356e2b7e561c278f8641fa99a1e5d002f414b
-          - name: HOLDFAST_REVISION_FILE
-            value: /etc/holdfast/revision/servers
-        volumeMounts:
-          - name: revision
-            mountPath: /etc/holdfast/revision
-            readOnly: true
-          - name: auth
-            mountPath: /etc/holdfast/auth
-            readOnly: true
-    volumes:
-      - name: revision
-        configMap:
-          name: holdfast-revision
-          optional: true
-      - name: auth
-        secret:
-          defaultMode: 288
-          items:
-            - key: password
-              path: password
-            - key: control-token
-              path: control-token
-          optional: true
-          secretName: holdfast-auth
-- apiVersion: v1
-  kind: Pod
-  metadata:
-    name: holdfast-check
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-      app.kubernetes.io/component: check
-    annotations:
-      helm.sh/hook: test
-      helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-  spec:
-    serviceAccountName: holdfast-sentinel
-    restartPolicy: Never
-    automountServiceAccountToken: false
-    enableServiceLinks: false
-    securityContext:
-      fsGroup: 65532
-      fsGroupChangePolicy: OnRootMismatch
-      runAsGroup: 65532
-      runAsNonRoot: true
-      runAsUser: 65532
-      seccompProfile:
-        type: RuntimeDefault
-    containers:
-      - name: check
-        command:
-          - node
-          - /app/kubernetes/main.js
-          - check
-        image: holdfast:0.7.0
-        imagePullPolicy: IfNotPresent
-        resources:
-          limits:
-            memory: 256Mi
-          requests:
-            cpu: 50m
-            memory: 128Mi
-        securityContext:
-          allowPrivilegeEscalation: false
-          capabilities:
-            drop:
-              - ALL
-          privileged: false
-          readOnlyRootFilesystem: true
-        env:
-          - name: HOLDFAST_PRIMARY_NAME
-            value: mymaster
-          - name: HOLDFAST_SENTINELS
-            value: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
-          - name: HOLDFAST_PASSWORD_FILE
-            value: /etc/holdfast/auth/password
-          - name: HOLDFAST_PRIMARY_SERVICE
-            value: holdfast-primary.default.svc.cluster.local:6379
-          - name: HOLDFAST_REPLICA_SERVICE
-            value: holdfast-replica.default.svc.cluster.local:6379
-          - name: HOLDFAST_CONTROL
-            value: holdfast-0.holdfast-data.default.svc.cluster.local:9379
-          - name: HOLDFAST_CONTROL_TOKEN_FILE
-            value: /etc/holdfast/auth/control-token
-          - name: HOLDFAST_SERVICE_ACCOUNT
-            value: /var/run/secrets/kubernetes.io/serviceaccount
-          - name: HOLDFAST_SERVICES
-            value: holdfast-data.default.svc.cluster.local,holdfast-sentinels.default.svc.cluster.local,holdfast-primary.default.svc.cluster.local
-        volumeMounts:
-          - name: token
-            mountPath: /var/run/secrets/kubernetes.io/serviceaccount
-            readOnly: true
-          - name: auth
-            mountPath: /etc/holdfast/auth
-            readOnly: true
-    volumes:
-      - name: token
-        projected:
-          defaultMode: 440
-          sources:
-            - serviceAccountToken:
-                path: token
-                expirationSeconds: 3600
-            - configMap:
-                name: kube-root-ca.crt
-                items:
-                  - key: ca.crt
-                    path: ca.crt
-      - name: auth
-        secret:
-          secretName: holdfast-auth
-          defaultMode: 440
-          items:
-            - key: password
-              path: password
-            - key: control-token
-              path: control-token

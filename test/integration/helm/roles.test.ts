@@ -1,0 +1,83 @@
+/* What the chart's pods may do in the Kubernetes API. */
+import { describe, expect, test } from 'vitest'
+import { type Manifest, render, type Values } from '../../support/kubernetes/manifest.ts'
+
+interface Right {
+  readonly verb: string
+  readonly resource: string
+  readonly names?: string[]
+}
+
+const READING = ['get', 'list', 'watch']
+
+function rightsOf(roles: Manifest): Right[] {
+  return roles.flatMap(({ rules = [] }) =>
+    rules.flatMap(({ resources, verbs, resourceNames: names }) =>
+      resources.flatMap((resource: string) => verbs.map((verb: string) => ({ verb, resource, names }))),
+    ),
+  )
+}
+
+/** What the pods of a workload may change. */
+function changesOf(manifest: Manifest, workload: string): string[] {
+  const { spec } = manifest.find(({ metadata, spec }) => metadata.name === workload && spec?.template)!
+  const bound = manifest
+    .filter(({ subjects }) => subjects?.some(({ name }) => name === spec.template.spec.serviceAccountName))
+    .map(({ roleRef }) => roleRef.name)
+  const rights = rightsOf(manifest.filter(({ metadata }) => bound.includes(metadata.name)))
+  return rights
+    .filter(({ verb }) => !READING.includes(verb))
+    .map(({ verb, resource }) => `${verb} ${resource}`)
+}
+
+const MINE = { 'auth.existingSecret': 'mine', 'auth.usersSecret': 'users', 'events.webhookSecret': 'hook' }
+
+describe.each<Values>([
+  {},
+  { ...MINE, 'proxy.enabled': false, tls: { enabled: true, existingSecret: 'certificate' } },
+  { ...MINE, cluster: { enabled: true, existingSecret: 'bus' } },
+])('with %j', values => {
+  const manifest = render(values)
+  const rights = rightsOf(manifest)
+
+  test('no right reaches beyond the namespace, or has a wildcard', () => {
+    expect(manifest.filter(({ kind }) => kind.startsWith('Cluster'))).toEqual([])
+    expect(JSON.stringify(manifest.map(({ rules }) => rules))).not.toContain('*')
+  })
+
+  test("all rights on Secrets have names, and the user's are only read", () => {
+    const onSecrets = rights.filter(({ resource }) => resource === 'secrets')
+    expect(onSecrets).not.toEqual([])
+    // An empty list stands for all names.
+    expect(onSecrets.filter(({ names }) => !names?.length)).toEqual([])
+    const foreign = onSecrets.filter(({ names }) => names!.some(name => !name.startsWith('holdfast-')))
+    expect(foreign.map(({ verb }) => verb)).toEqual('auth.existingSecret' in values ? ['get'] : [])
+  })
+
+  test('no right makes a pod, runs a command in one, or changes a pod template', () => {
+    const named = /^(patch (secrets|configmaps|pods|statefulsets\/status)|delete (pods|statefulsets))$/
+    const unnamed = /^(create (events|pods\/eviction)|(list|watch) (pods|statefulsets|endpointslices))$/
+    const isHarmless = ({ verb, resource, names }: Right): boolean =>
+      unnamed.test(`${verb} ${resource}`) ||
+      (Boolean(names?.length) &&
+        (named.test(`${verb} ${resource}`) || (READING.includes(verb) && !resource.includes('/'))))
+    expect(rights.filter(right => !isHarmless(right))).toEqual([])
+  })
+})
+
+test('a sentinel may change nothing, a proxy only evicts, and a node of a cluster only mends the state', () => {
+  const manifest = render()
+  expect(changesOf(manifest, 'holdfast-sentinel')).toEqual([])
+  expect(changesOf(manifest, 'holdfast-proxy')).toEqual(['create pods/eviction'])
+  expect(changesOf(render({ 'cluster.enabled': true }), 'holdfast-shard-0')).toEqual(['patch secrets'])
+})
+
+test.each<[Values, string[]]>([
+  [{}, ['holdfast', 'holdfast-manager', 'holdfast-proxy', 'holdfast-sentinel']],
+  [{ serviceAccount: { create: false, name: 'ours' } }, ['ours', 'ours', 'ours', 'ours']],
+  [{ 'rbac.create': false, 'proxy.enabled': true }, ['holdfast']],
+  [{ 'rbac.create': false, 'cluster.enabled': true }, ['holdfast']],
+])('with %j, the pods that have a token have the accounts %j', (values, accounts) => {
+  const holders = render(values).filter(object => JSON.stringify(object).includes('serviceAccountToken'))
+  expect(holders.map(({ spec }) => spec.template.spec.serviceAccountName).sort()).toEqual(accounts)
+})

@@ -1,0 +1,142 @@
+/* The steps by which the manager takes a release that serves to its wish. */
+import { describe, expect, test } from 'vitest'
+import { nextState, refusalsOf } from '../../../cli/kubernetes/manager/next-state.ts'
+import type { State } from '../../../cli/kubernetes/state/state.ts'
+import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
+
+const NAMES = ['r-0', 'r-sentinel-0', 'r-proxy-0']
+const SETTLED = { pods: NAMES.map(name => podOf(name)), rollout: null }
+const REPLACED = { pods: NAMES.map(name => podOf(name, { uid: `new ${name}` })), rollout: null }
+const ROLLING = { ...SETTLED, rollout: 'The pods are not ready.' }
+const certificate = { ca: 'ca', cert: 'cert', key: 'key' }
+
+const next = (state: State, wish = {}, workloads = SETTLED, wanted = {}) =>
+  nextState(state, { ...WISH, ...wish }, { ...WANTED, ...wanted }, workloads)
+
+test('a release that has what it asks for stays as it is, also while its Secrets cannot be read', () => {
+  const resting = { state: STATE, steps: [], waits: null }
+  expect(next(STATE)).toEqual(resting)
+  expect(nextState(STATE, WISH, { inputs: '', problems: [] }, SETTLED)).toEqual(resting)
+})
+
+test('only a rotation changes the password, but the control token changes at once', () => {
+  const { state } = next(STATE, {}, SETTLED, { password: 'second', controlToken: 'other' })
+  expect(state).toEqual({ ...STATE, controlToken: 'other' })
+})
+
+describe('revisions', () => {
+  const first = next(STATE, { revision: 1 }).state
+  const second = next(first, { revision: 2, given: { quorumWrites: 'no' } }).state
+
+  test('auto keeps what was given last, and Kubernetes replaces the pods for a given value', () => {
+    expect(second).toMatchObject({ modes: { quorumWrites: 'no' }, outdated: [] })
+    expect(next(second, { revision: 3 }).state.modes).toEqual(second.modes)
+    expect(next(second, { revision: 0 }).state).toEqual({ ...second, revisions: {} })
+  })
+
+  test('a rollback returns to the modes of its revision, and replaces the servers', () => {
+    expect(next(second, { revision: 1 }).state).toMatchObject({ modes: STATE.modes, outdated: ['r-0'] })
+  })
+
+  test('only the latest are kept', () => {
+    let state = STATE
+    for (let revision = 1; revision <= 30; revision++) state = next(state, { revision }).state
+    expect(Object.keys(state.revisions).map(Number)).toEqual(Array.from({ length: 20 }, (_, at) => 11 + at))
+  })
+})
+
+test.each([
+  ['no', 'yes'],
+  ['yes', 'no'],
+] as const)(
+  'sharedConfig goes from %s to %s by way of prepare, when all pods have the step before',
+  (from, to) => {
+    const wish = { given: { sharedConfig: to } }
+    const before = { ...STATE, sharing: from, modes: { ...STATE.modes, sharedConfig: from } }
+    expect(next(before, wish, ROLLING)).toMatchObject({ state: { sharing: from }, waits: ROLLING.rollout })
+    const { state: prepared } = next(before, wish)
+    expect(prepared).toMatchObject({ sharing: 'prepare', outdated: ['r-0', 'r-sentinel-0'] })
+    expect(next(prepared, wish)).toMatchObject({
+      state: prepared,
+      waits: expect.stringContaining('replaced'),
+    })
+    const { state: last } = next(prepared, wish, REPLACED)
+    expect(last).toMatchObject({ sharing: to, outdated: ['new r-0', 'new r-sentinel-0'] })
+    expect(next(last, wish)).toEqual({ state: { ...last, outdated: [] }, steps: [], waits: null })
+  },
+)
+
+describe('TLS', () => {
+  const secure = { ...STATE, hasTls: true, certificate }
+
+  test('is switched on only when all pods are settled, follow the state, and can have a certificate', () => {
+    const earlierProxy = { ...SETTLED, pods: [podOf('r-proxy-0', { isManaged: false })] }
+    for (const workloads of [ROLLING, earlierProxy]) {
+      expect(next(STATE, WITH_TLS, workloads, { certificate })).toMatchObject({
+        state: { hasTls: false, certificate },
+        waits: expect.any(String),
+      })
+    }
+    expect(next(STATE, WITH_TLS).state).toEqual(STATE)
+    expect(next(STATE, WITH_TLS, SETTLED, { certificate })).toMatchObject({ state: secure, waits: null })
+  })
+
+  test("replaces a cluster's nodes", () => {
+    const wish = { ...WITH_TLS, memory: memoryOf(1024, { isCluster: true }) }
+    expect(next(STATE, wish, SETTLED, { certificate }).state.outdated).toEqual(['r-0'])
+  })
+
+  test('keeps its certificate until it is off', () => {
+    expect(next(secure, {}, ROLLING).state).toEqual(secure)
+    const { state } = next(secure)
+    expect(state).toEqual({ ...secure, hasTls: false })
+    expect(next(state).state).toEqual(STATE)
+  })
+
+  test('takes a renewed certificate at once, and keeps the last if there is none', () => {
+    const renewed = { ...certificate, cert: 'renewed' }
+    expect(next(secure, WITH_TLS, ROLLING, { certificate: renewed }).state).toEqual({
+      ...secure,
+      certificate: renewed,
+    })
+    expect(next(secure, WITH_TLS).state).toEqual(secure)
+  })
+})
+
+test('the URL moves to the proxies when one is ready, and stays there', () => {
+  const direct = next(STATE, { proxy: null }).state
+  expect(direct).toMatchObject({ usesProxy: false, proxyService: '' })
+  expect(next(direct).state).toEqual(direct)
+  const [wish, unready] = [
+    { given: { proxy: true } },
+    { ...SETTLED, pods: [podOf('r-proxy-0', { isReady: false })] },
+  ]
+  expect(next(direct, wish, unready)).toMatchObject({
+    state: { usesProxy: false },
+    waits: 'No proxy is ready yet.',
+  })
+  expect(next(direct, wish).state).toEqual(STATE)
+  expect(next(STATE, wish, unready).state).toEqual(STATE)
+})
+
+test('a change of a Secret that pods read at their start replaces them', () => {
+  const { state } = next(STATE, { inputs: ['users'] }, SETTLED, { inputs: 'other' })
+  expect(state.outdated).toEqual(['r-0', 'r-sentinel-0'])
+  expect(next(state, { inputs: ['users'] }, REPLACED, { inputs: 'other' }).state.outdated).toEqual([])
+})
+
+test('a smaller maxmemory is noted only when all servers have it, so that going back loses nothing', () => {
+  const of = (workloads: typeof SETTLED) =>
+    next(STATE, { memory: memoryOf(512) }, workloads).state.maxmemory / MIB
+  expect([of(ROLLING), of(SETTLED)]).toEqual([672, 288])
+})
+
+test.each<[object, RegExp]>([
+  [{ fixed: { 'server.port': 7000, later: 1 } }, /server.port: .* Set it to 6379 again/],
+  [{ againstQuorum: 'too few servers' }, /too few servers.*quorumWrites=no/],
+  [{ memory: memoryOf(300) }, /hold 500 MiB/],
+])('%j is refused', (wish, reason) => {
+  const state = { ...STATE, needs: { maxmemory: 500 * MIB, limit: 628 * MIB } }
+  expect(refusalsOf(state, WISH)).toEqual([])
+  expect(refusalsOf(state, { ...WISH, ...wish })).toEqual([expect.stringMatching(reason)])
+})

@@ -1,0 +1,55 @@
+/* What the state changes in the configuration that the chart mounts. */
+import { expect, test } from 'vitest'
+import {
+  pairsOf,
+  sentinelDirectives,
+  serverDirectives,
+  transportOf,
+  withDirectives,
+} from '../../../cli/kubernetes/state/directives.ts'
+import { foundIn } from '../../../cli/kubernetes/state/state.ts'
+import { MIB, memoryOf, STATE } from '../../support/kubernetes/states.ts'
+
+const OWN = { fixed: {}, hasControlTls: false, open: ['quorum-writes'], memory: memoryOf(1024) }
+const linesOf = (text: string) => text.split('\n').filter(Boolean)
+
+test("its lines replace or remove the chart's of the same name, and the user's come last", () => {
+  const chart = 'maxmemory 1\nmaxmemory-policy noeviction\nmasteruser x\n'
+  const directives = { maxmemory: 2, masteruser: undefined, port: 0 }
+  const merged = ['maxmemory-policy noeviction', 'maxmemory 2', 'port 0']
+  expect(linesOf(withDirectives(chart, directives))).toEqual(merged)
+  const users = '# Further directives\nmasteruser mine\n'
+  expect(linesOf(withDirectives(chart + users, directives))).toEqual([...merged, ...linesOf(users)])
+})
+
+test.each(['no', 'prepare', 'yes'] as const)(
+  'a server with sharing %s tells the modes that it got',
+  sharing => {
+    const given = {
+      ...Object.fromEntries(pairsOf(serverDirectives({ ...STATE, sharing }, OWN))),
+      masterauth: 'x',
+    }
+    expect(foundIn(name => given[name] ?? '')).toMatchObject({
+      modes: { quorumWrites: 'receipt', sharedConfig: sharing },
+      maxmemory: 672 * MIB,
+    })
+    expect(pairsOf(sentinelDirectives({ ...STATE, sharing }, 'shop'))).toEqual(
+      sharing === 'yes' ? [['sentinel auth-user shop', 'holdfast-node']] : [],
+    )
+  },
+)
+
+test('what the values say is left alone', () => {
+  const names = Object.keys(
+    serverDirectives(STATE, { ...OWN, open: [], memory: memoryOf(1024, { isComputed: false }) }),
+  )
+  expect(names.filter(name => /quorum|maxmemory|buffer/.test(name))).toEqual([])
+})
+
+test('a certificate is loaded before TLS takes over the port', () => {
+  const of = (hasTls: boolean) =>
+    transportOf({ ...STATE, hasTls, certificate: { ca: '', cert: '', key: '' } }, OWN, 7000, '/tls')
+  const file = { 'tls-cert-file': '/tls/tls.crt' }
+  expect(of(false)).toMatchObject({ ...file, port: 7000, 'tls-port': 0, 'tls-replication': 'no' })
+  expect(of(true)).toMatchObject({ ...file, port: 0, 'tls-port': 7000, 'tls-replication': 'yes' })
+})
