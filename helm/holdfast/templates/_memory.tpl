@@ -58,11 +58,11 @@ take less of it where proxies or backups need the room (cli/kubernetes/state/mem
 {{- /* The resources of the running servers as JSON, if the values leave their limit and maxmemory as they are. */ -}}
 {{- define "holdfast.keptResources" -}}
 {{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) | default dict -}}
-{{- $resources := dig "spec" "template" "spec" "containers" (list dict) $running | first | dig "resources" dict -}}
+{{- $resources := dig "spec" "template" "spec" "containers" (list dict) $running | first | dig "resources" dict | default dict -}}
 {{- $has := (include "holdfast.has" . | fromJson).maxmemory | int64 -}}
 {{- $amount := include "holdfast.maxmemory" . | int64 -}}
 {{- $isSame := or (eq $has $amount) (and (not .Values.server.maxmemory) (lt $has $amount) (ge (mul 2 $has) $amount)) -}}
-{{- and $isSame (eq (dig "limits" "memory" 0 $resources | include "holdfast.bytes") (include "holdfast.limit" .)) | ternary $resources dict | toJson -}}
+{{- and $isSame (eq (($resources.limits).memory | default 0 | include "holdfast.bytes") (include "holdfast.limit" .)) | ternary $resources dict | toJson -}}
 {{- end -}}
 
 {{- define "holdfast.backupBufferBytes" -}}
