@@ -36,7 +36,9 @@ export function maxmemoryOf(memory: Memory, hasProxy: boolean, had: number): num
   const room = Math.floor(limit / MIB) - BUSY_RUNTIME_MIB - MESSAGES_MIB
   if (!isComputed || room <= 0) return usual
   const whole = (mebibytes: number): number => Math.floor(mebibytes) * MIB
-  let least = hasProxy && !isCluster ? Math.max(whole(room / OVERHEAD), Math.floor(usual / 2)) : usual
+  const besideProxy = Math.max(whole(room / OVERHEAD), Math.floor(usual / 2))
+  // Switching the proxies off restarts no server, so it must not change maxmemory.
+  let least = !isCluster && (hasProxy || had === besideProxy) ? besideProxy : usual
   const left = room - ARCHIVER_MIB
   // The buffer is an eighth of maxmemory, from 8 to 128 MiB.
   const beside = whole(
