@@ -86,10 +86,10 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- /* The values that a running release cannot change, as JSON. Where helm does not refuse, the pods wait. */ -}}
 {{- define "holdfast.fixed" -}}
 {{- with .Values -}}
-{{- $fixed := dict "cache" .cache "cluster.enabled" .cluster.enabled "auth.enabled" .auth.enabled "deploymentId" (include "holdfast.deploymentId" $) "server.port" .server.port -}}
+{{- $fixed := dict "cache" .cache "cluster.enabled" .cluster.enabled "auth.enabled" .auth.enabled "deploymentId" (include "holdfast.deploymentId" $) "server.port" .server.port "clusterDomain" .clusterDomain -}}
 {{- if not .cache }}{{ $_ := set $fixed "server.persistence.enabled" .server.persistence.enabled }}{{ end -}}
 {{- if .follow.host }}{{ $_ := set $fixed "tls.enabled (with follow.host)" .tls.enabled }}{{ end -}}
-{{- .cluster.enabled | ternary (dict "cluster.busPort" .cluster.busPort) (dict "primaryName" .primaryName "sentinel.port" .sentinel.port) | mergeOverwrite $fixed | toJson -}}
+{{- .cluster.enabled | ternary (dict "cluster.busPort" .cluster.busPort) (dict "primaryName" .primaryName "sentinel.port" .sentinel.port "server.primaryPort" .server.primaryPort) | mergeOverwrite $fixed | toJson -}}
 {{- end -}}
 {{- end -}}
 
@@ -98,6 +98,21 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- range $name, $value := include "holdfast.fixed" . | fromJson -}}
 {{- if and (eq (get $state "stage") "serving") (hasKey $state.fixed $name) (ne (get $state.fixed $name | toJson) (toJson $value)) -}}
 {{- include "holdfast.refuse" (printf "%s: a running release cannot change this. Set it to %s again" $name (get $state.fixed $name | toJson)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Under another name there is no state, and the release would begin empty. Its Secrets still have the former name. */ -}}
+{{- define "holdfast.guardName" -}}
+{{- if not (include "holdfast.state" . | fromJson) -}}
+{{- range $namespace := list .Release.Namespace (include "holdfast.namespaceName" .) | uniq -}}
+{{- range (lookup "v1" "Secret" $namespace "" | default dict).items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- $isOwn := and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (get $labels "helm.sh/chart" | regexMatch (printf "^%s-\\d+\\." $.Chart.Name)) -}}
+{{- if and $isOwn (hasSuffix "-state" .metadata.name) (eq ((.data).state | default "" | b64dec | default "{}" | fromJson | dig "stage" "") "serving") -}}
+{{- include "holdfast.refuse" (printf "nameOverride, fullnameOverride, namespaceOverride: this release runs as %s in the namespace %s, and would begin empty under another name" (trimSuffix "-state" .metadata.name) $namespace) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

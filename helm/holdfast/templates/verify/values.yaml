@@ -13,5 +13,6 @@
 {{- include "holdfast.fill" (dict "values" .Values "defaults" (.Files.Get "defaults.json" | fromJson)) -}}
 {{- include "holdfast.guardMode" . -}}
 {{- include "holdfast.guardCache" . -}}
+{{- include "holdfast.guardName" . -}}
 {{- include "holdfast.guardFixed" . -}}
 {{- include "holdfast.guardMemory" . -}}
