@@ -63,7 +63,7 @@ export async function watchOtherProxies(
   }
 }
 
-/** The kernel answers for a process that is busy or gone, so only the loss of the node or its network fails. */
+/** The kernel answers for a process that is busy or gone, so only a lost node or network fails. */
 async function isReached(host: string, port: number): Promise<boolean> {
   const socket = connect({ host, port }).unref()
   try {

@@ -2,7 +2,7 @@
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
  * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
  * `main.ts manager` carries out changes, and in cluster mode the servers run `main.ts cluster-node`.
- * `main.ts restore` fills a new release from a backup, and `main.ts take-over` ends the following of a server.
+ * `main.ts restore` fills a new release from a backup, and `main.ts take-over` stops following a server.
  * `main.ts proxy` takes the arguments of `holdfast proxy`, and `main.ts site` those of `holdfast site`.
  *
  * It writes the pod's configuration, asks the sentinels for the role of a server, and then becomes the server

@@ -1,4 +1,4 @@
-/** The Secrets of a release in the Kubernetes API. Roles name them, so a pod can patch them but create none. */
+/** A release's Secrets in the Kubernetes API. Roles name them, so a pod can patch them but create none. */
 import type { Api } from './api.ts'
 
 /** Under this name the API notes which fields the pods have written. */

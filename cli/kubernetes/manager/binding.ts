@@ -1,4 +1,5 @@
 /** The keys of the binding Secret that follow from the state. The chart renders the others. */
+import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import type { State } from '../state/state.ts'
 import type { Wish } from './wish.ts'
@@ -22,6 +23,6 @@ export function bindingOf(wish: Wish, state: State): Record<string, string | nul
 
 /** As the chart's `urlquery` does it, so that the URL of an existing release keeps its bytes. */
 function escaped(text: string): string {
-  const hexOf = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
+  const hexOf = (sign: string): string => `%${upperCase(sign.charCodeAt(0).toString(16))}`
   return encodeURIComponent(text).replace(/[!'()*]/g, hexOf)
 }

@@ -1,5 +1,6 @@
 /** Kubernetes events: what the manager does and refuses, and the alarms and failovers of the journal. */
 import { hash } from 'node:crypto'
+import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
 import { Journal } from '../../../shared/journal/journal.ts'
 import type { Connections } from '../../deployment/connections.ts'
@@ -57,7 +58,7 @@ export class Events {
   /** The name follows from the entry, so that the next manager does not post it again. */
   private mirror({ id, kind, condition, severity, text, at }: JournalEntry): Promise<boolean> {
     const words = condition ? `${condition.code}${condition.state === 'ended' ? '-ended' : ''}` : kind
-    const reason = words.replace(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase())
+    const reason = words.replace(/(?:^|-)(\w)/g, (_, letter: string) => upperCase(letter))
     return this.post(severity === 'info' ? 'Normal' : 'Warning', reason, spelled(text), id, at)
   }
 

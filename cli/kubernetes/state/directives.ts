@@ -5,7 +5,7 @@ import { TLS_FILES } from '../pod.ts'
 import { backupBufferOf, type Memory, maxmemoryOf } from './memory.ts'
 import type { Fixed, State } from './state.ts'
 
-/** The chart writes this above the lines of `server.config` or `sentinel.config`, which overrule all others. */
+/** The chart writes this above the lines of `server.config` or `sentinel.config`, which overrule others. */
 const USERS_LINES = '# Further directives\n'
 
 /** What a pod's own manifest says: the variable HOLDFAST_VALUES. */
