@@ -24,6 +24,12 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- get .root.Values.rbac $key | toJson -}}
 {{- end -}}
 
+{{- /* An object that helm has made for this release, as JSON; empty if there is none. Takes the same. */ -}}
+{{- define "holdfast.leftover" -}}
+{{- $live := lookup "v1" .kind (include "holdfast.namespaceName" .root) .name | default dict -}}
+{{- eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $live) .root.Release.Name | ternary $live dict | toJson -}}
+{{- end -}}
+
 {{- define "holdfast.stateSecret" -}}
 {{ include "holdfast.fullname" . }}-state
 {{- end -}}

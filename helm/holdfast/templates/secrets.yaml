@@ -90,6 +90,12 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- $bus := dict "root" . "name" (include "holdfast.busSecret" .) "key" "secret" "keys" (list "secret") "given" .Values.cluster.secret "value" "cluster.existingSecret" "purpose" "bus" -}}
 {{- if .Values.cluster.existingSecret }}{{ $_ := include "holdfast.usersData" $bus }}{{ else }}{{ $_ := dict "secret" (include "holdfast.secret64" $bus) | set $secrets $bus.name }}{{ end -}}
 {{- end -}}
+{{- /* Those that are no longer used stay in the manifest, or helm could not roll back to them. */ -}}
+{{- range $ending := list "auth" "tls" "bus" -}}
+{{- $own := dict "root" $ "kind" "Secret" "name" (printf "%s-%s" (include "holdfast.fullname" $) $ending) -}}
+{{- $isUsed := list $.Values.auth.existingSecret $.Values.tls.existingSecret $.Values.cluster.existingSecret | concat (keys $secrets) | has $own.name -}}
+{{- if and (not $isUsed) (include "holdfast.leftover" $own | fromJson) }}{{ $_ := include "holdfast.generated" $own | fromJson | set $secrets $own.name }}{{ end -}}
+{{- end -}}
 {{- range $name, $data := $secrets }}
 {{- range $key, $text := $data }}{{ if not $text }}{{ $_ := unset $data $key }}{{ end }}{{ end }}
 {{- /* Without a manager and without a look into the cluster, the user makes it, and the pods wait for that. */}}
