@@ -1,11 +1,12 @@
 /**
- * Generates files of the chart: its README and its defaults from values.yaml, its dashboards and rules from
- * grafana/, and the directives in its schema. `npm run chart` writes them; a test checks that they are up to
- * date.
+ * Generates files of the chart: its README and its defaults from values.yaml and classes.ts, its dashboards
+ * and rules from grafana/, and the directives in its schema. `npm run chart` writes them; a test checks that
+ * they are up to date.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { parse } from 'yaml'
+import { CHANGES } from './classes.ts'
 import { withDirectives } from './directives.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -45,24 +46,23 @@ export function copies(): string[] {
   })
 }
 
-/** A template cannot read values.yaml. In the objects that Kubernetes defines, an empty key removes a field. */
+/** A template cannot read values.yaml. */
 function defaults(): string {
-  const values: unknown = parse(readFileSync(join(chart, 'values.yaml'), 'utf8'))
-  const isOfKubernetes = (key: string): boolean =>
-    /^(resources|podSecurityContext|securityContext)$/.test(key)
-  return `${JSON.stringify(values, (key, value) => (isOfKubernetes(key) ? undefined : value))}\n`
+  return `${JSON.stringify(parse(readFileSync(join(chart, 'values.yaml'), 'utf8')))}\n`
 }
 
 function readme(): string {
   const values = readValues(readFileSync(join(chart, 'values.yaml'), 'utf8'))
   const cell = (text: string) => text.replaceAll('|', '\\|')
+  const classOf = (name: string): string => CHANGES.find(each => each.name === name)?.class ?? '?'
   const rows = values.map(
-    ({ name, initial, description }) => `| \`${name}\` | \`${cell(initial)}\` | ${cell(description)} |`,
+    ({ name, initial, description }) =>
+      `| \`${name}\` | \`${cell(initial)}\` | ${classOf(name)} | ${cell(description)} |`,
   )
   const text = readFileSync(join(root, 'helm/README.template.md'), 'utf8')
   return text.replace(
     '<!-- values -->',
-    ['| value | default | what it is |', '|---|---|---|', ...rows].join('\n'),
+    ['| value | default | a change is | what it is |', '|---|---|---|---|', ...rows].join('\n'),
   )
 }
 

@@ -1,6 +1,9 @@
-{{- /* Gives its default to each key that is left empty, or that --reuse-values has not brought along. */ -}}
+{{- /*
+Gives its default to each key that is left empty, or that --reuse-values has not brought along. In the objects that
+Kubernetes defines, an empty key removes a field; they get their defaults only with a whole group that is left empty.
+*/ -}}
 {{- define "holdfast.fill" -}}
-{{- range $key, $default := .defaults -}}
+{{- range $key, $default := omit .defaults "resources" "podSecurityContext" "securityContext" -}}
 {{- if kindIs "invalid" (index $.values $key) -}}
 {{- $_ := set $.values $key $default -}}
 {{- else if kindIs "map" $default -}}
