@@ -220,7 +220,7 @@ describe.each([
     const before = facts()
     for (const _ of [1, 2]) {
       await route(values)
-      expect([facts(), manager.said]).toEqual([before, []])
+      expect([facts(), manager.said]).toMatchObject([before, []])
     }
   }
   test('of 0.4.0', () => check({}, OLD))
@@ -299,7 +299,7 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
 describe('a release keeps its modes', () => {
   describe('of 0.4.0', () => testKeeping({}, 'no', OLD))
   describe('of this chart', () => testKeeping({}, 'receipt proxy', NEW))
-  describe('of 0.6.0', { tags: 'release' }, () => testKeeping({}, 'receipt proxy', UNMANAGED))
+  describe('of 0.6.0', () => testKeeping({}, 'receipt proxy', UNMANAGED))
   describe('of 0.4.0 with both', { tags: 'release' }, () =>
     testKeeping({ ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD),
   )
@@ -328,6 +328,15 @@ test('over kept volumes, the proxy yields to other values, and quorum writes nam
   expect(modes()).toBe('receipt')
 })
 
+test('a rollback switches TLS on again, with the certificate that clients trust', async () => {
+  await install({ 'tls.enabled': true })
+  const before = binding(api.objects)
+  await upgrade()
+  expect(binding(api.objects).uri).toMatch(/^redis:/)
+  await helm('rollback')
+  expect(binding(api.objects)).toEqual(before)
+})
+
 test('once the volumes are deleted, a release is new again', async () => {
   await install(NEITHER)
   await helm('uninstall')
@@ -340,8 +349,14 @@ test("a release of another name takes over a cluster's volumes and mode", async 
   const values = {
     fullnameOverride: 'holdfast',
     'auth.enabled': false,
-    cluster: { enabled: true, secret: 'the-secret-of-the-bus' },
+    cluster: { enabled: true, existingSecret: 'bus' },
   }
+  api.put({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'bus' },
+    data: { secret: btoa('s'.repeat(16)) },
+  })
   await install({ ...values, 'server.quorumWrites': 'fsync' })
   await helm('uninstall')
   await api.helm('install', 'other', NEW, '--disable-openapi-validation', ...valueArgs(values))

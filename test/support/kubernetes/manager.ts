@@ -3,7 +3,7 @@
  * Nothing is started, so a rotation of the password, which talks to the processes, is left out.
  */
 import { bindingOf } from '../../../cli/kubernetes/manager/binding.ts'
-import { hadProxy } from '../../../cli/kubernetes/manager/earlier-chart.ts'
+import { earlierNote, hadProxy } from '../../../cli/kubernetes/manager/earlier-chart.ts'
 import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
 import { nextState, refusalsOf } from '../../../cli/kubernetes/manager/next-state.ts'
 import { Sources } from '../../../cli/kubernetes/manager/sources.ts'
@@ -127,8 +127,8 @@ export class Manager {
     this.said.push(...wanted.problems)
     const ask = async (_: string, path: string) =>
       JSON.stringify(named(objects, 'ConfigMap', path.split('/').at(-1)!) ?? {})
-    const hasProxy = await hadProxy({ HOLDFAST_FULLNAME: 'holdfast' }, { ask }, wish, this.pods)
-    return firstState(wish, wanted, past, hasProxy)
+    const note = await earlierNote({ HOLDFAST_FULLNAME: 'holdfast' }, { ask }, wish)
+    return firstState(wish, wanted, past, hadProxy(this.pods, note.proxy))
   }
 }
 

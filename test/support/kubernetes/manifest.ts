@@ -92,8 +92,9 @@ export function render(values: Values = {}, ...args: string[]): Manifest {
   return parseManifest(text)
 }
 
+/** Kubernetes reads YAML 1.1, in which 0440 is octal and `no` is false. */
 export function parseManifest(text: string): Manifest {
-  return parseAllDocuments(text)
+  return parseAllDocuments(text, { version: '1.1' })
     .map(document => {
       if (document.errors.length > 0) throw document.errors[0]
       return document.toJS() as KubernetesObject | null

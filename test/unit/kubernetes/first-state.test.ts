@@ -1,7 +1,7 @@
 /* What the manager makes of a release that has no state. */
 import { describe, expect, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
-import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
+import { firstState, pastOf, UNKNOWN } from '../../../cli/kubernetes/manager/first-state.ts'
 import type { Found } from '../../../cli/kubernetes/state/state.ts'
 import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
 
@@ -43,6 +43,18 @@ describe('the past of a release', () => {
     expect(pastOf(WISH, volumes(), EARLIER, pods, 0)).toEqual({ found: EARLIER, isServing: true })
   })
 
+  test('is what a running server says, although a volume says otherwise', () => {
+    expect(pastOf(WISH, volumes(STATE), EARLIER, [podOf('r-1')], 0)).toEqual({
+      found: EARLIER,
+      isServing: true,
+    })
+  })
+
+  test('is not empty while a sentinel of an earlier chart runs', () => {
+    const pods = [podOf('r-sentinel-0', { isManaged: false })]
+    expect(pastOf(WISH, volumes(null, null, null), null, pods, 0)).toEqual({ ...NEW, found: UNKNOWN })
+  })
+
   test('counts on servers of an earlier chart that are not ready', () => {
     const pods = [podOf('r-1', { isManaged: false, isReady: false })]
     expect(pastOf(WISH, volumes(EARLIER), null, pods, LONG_MS)).toEqual({ found: EARLIER, isServing: true })
@@ -57,7 +69,7 @@ describe('the first state', () => {
     ).toMatchObject({
       modes: { quorumWrites: 'no', sharedConfig: 'yes', proxy: false },
       usesProxy: false,
-      proxyService: '',
+      proxyService: null,
     })
   })
 

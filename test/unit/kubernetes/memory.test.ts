@@ -9,6 +9,7 @@ test.each([
   [512, {}, true, 0, 236],
   [512, { isCluster: true }, true, 0, 288],
   [512, { isComputed: false }, true, 0, 288],
+  [512, {}, false, 236, 236],
   [512, {}, true, 288, 288],
   [512, {}, true, 672, 288],
   [1024, { hasBackups: true }, true, 0, 564],

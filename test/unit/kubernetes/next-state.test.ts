@@ -52,7 +52,12 @@ test.each([
   'sharedConfig goes from %s to %s by way of prepare, when all pods have the step before',
   (from, to) => {
     const wish = { given: { sharedConfig: to } }
-    const before = { ...STATE, sharing: from, modes: { ...STATE.modes, sharedConfig: from } }
+    const before = {
+      ...STATE,
+      sharing: from,
+      sharingBefore: from,
+      modes: { ...STATE.modes, sharedConfig: from },
+    }
     expect(next(before, wish, ROLLING)).toMatchObject({ state: { sharing: from }, waits: ROLLING.rollout })
     const { state: prepared } = next(before, wish)
     expect(prepared).toMatchObject({ sharing: 'prepare', outdated: ['r-0', 'r-sentinel-0'] })
@@ -62,9 +67,24 @@ test.each([
     })
     const { state: last } = next(prepared, wish, REPLACED)
     expect(last).toMatchObject({ sharing: to, outdated: ['new r-0', 'new r-sentinel-0'] })
-    expect(next(last, wish)).toEqual({ state: { ...last, outdated: [] }, steps: [], waits: null })
+    expect(next(last, wish)).toEqual({
+      state: { ...last, sharingBefore: to, outdated: [] },
+      steps: [],
+      waits: null,
+    })
   },
 )
+
+test('a step of sharedConfig is taken back without waiting for pods that it may have broken', () => {
+  const { state } = next(STATE, { given: { sharedConfig: 'no' } })
+  expect(next(state, { given: { sharedConfig: 'no' } }, ROLLING).state.sharing).toBe('prepare')
+  expect(next(state, { given: { sharedConfig: 'yes' } }, ROLLING).state.sharing).toBe('yes')
+})
+
+test('the user is asked to delete the pods that the manager may not evict', () => {
+  const outdated = { ...STATE, outdated: ['r-0', 'r-sentinel-0'] }
+  expect(next(outdated, { evicted: ['sentinel'] }).waits).toBe('Delete these pods, one at a time: r-0.')
+})
 
 describe('TLS', () => {
   const secure = { ...STATE, hasTls: true, certificate }
@@ -79,6 +99,10 @@ describe('TLS', () => {
     }
     expect(next(STATE, WITH_TLS).state).toEqual(STATE)
     expect(next(STATE, WITH_TLS, SETTLED, { certificate })).toMatchObject({ state: secure, waits: null })
+  })
+
+  test('is switched during a rollout that has stalled', () => {
+    expect(nextState(secure, WISH, WANTED, ROLLING, true).state.hasTls).toBe(false)
   })
 
   test("replaces a cluster's nodes", () => {
@@ -104,9 +128,10 @@ describe('TLS', () => {
 })
 
 test('the URL moves to the proxies when one is ready, and stays there', () => {
-  const direct = next(STATE, { proxy: null }).state
-  expect(direct).toMatchObject({ usesProxy: false, proxyService: '' })
+  const direct = next(STATE, { proxy: null, given: { proxy: false } }).state
+  expect(direct).toMatchObject({ usesProxy: false, proxyService: null })
   expect(next(direct).state).toEqual(direct)
+  expect(next(STATE, { proxy: null }).state).toEqual(STATE)
   const [wish, unready] = [
     { given: { proxy: true } },
     { ...SETTLED, pods: [podOf('r-proxy-0', { isReady: false })] },
@@ -134,6 +159,7 @@ test('a smaller maxmemory is noted only when all servers have it, so that going 
 test.each<[object, RegExp]>([
   [{ fixed: { 'server.port': 7000, later: 1 } }, /server.port: .* Set it to 6379 again/],
   [{ againstQuorum: 'too few servers' }, /too few servers.*quorumWrites=no/],
+  [{ proxy: null }, /leave out the proxies/],
   [{ memory: memoryOf(300) }, /hold 500 MiB/],
 ])('%j is refused', (wish, reason) => {
   const state = { ...STATE, needs: { maxmemory: 500 * MIB, limit: 628 * MIB } }

@@ -1,7 +1,8 @@
-/* When pods are evicted: those that share a node or a zone, and a proxy whose node has died. */
+/* Which pods must go, because they share a node or a zone or have died, and how many servers must stay. */
 import { describe, expect, test } from 'vitest'
 import { Misses } from '../../../cli/kubernetes/dead-proxy.ts'
 import { Placement } from '../../../cli/kubernetes/manager/placement.ts'
+import { sizeFor } from '../../../cli/kubernetes/manager/replacements.ts'
 import { podOf, WISH } from '../../support/kubernetes/states.ts'
 
 const MINUTE_MS = 60_000
@@ -50,4 +51,13 @@ test.each([
   const misses = new Misses()
   const noted = [...looks].map(look => misses.note(new Map(look === ' ' ? [] : [['proxy', look === '+']])))
   expect(noted.flat()).toEqual(isDead ? ['proxy'] : [])
+})
+
+test.each([
+  [3, 7, 4],
+  [1, 3, 3],
+  [1, 0, 1],
+  [5, 3, 5],
+])('values with %i servers and a sync set of %i keep %i', (wanted, voters, size) => {
+  expect(sizeFor(wanted, voters)).toBe(size)
 })

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:tls'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
+import { UNKNOWN } from '../../../cli/kubernetes/manager/first-state.ts'
 import { Sources } from '../../../cli/kubernetes/manager/sources.ts'
 import type { Certificate } from '../../../cli/kubernetes/state/state.ts'
 import { secretsIn, textsOf } from '../../support/kubernetes/manager.ts'
@@ -42,6 +43,13 @@ describe('logins', () => {
     expect(texts('r-auth')).toEqual(AUTH['r-auth'])
   })
 
+  test('come back as the latest password during a rotation, and never as a new one', async () => {
+    const passwordAfter = async (had: Parameters<Sources['read']>[1]) =>
+      (await sourcesOf({ 'r-auth': {} })[0].read(WISH, had)).password
+    const rotating = { ...STATE, rotation: { passwords: [STATE.password, 'second'], since: null } }
+    expect([await passwordAfter(rotating), await passwordAfter(UNKNOWN)]).toEqual(['second', undefined])
+  })
+
   test('that somebody has put in stay, and count without the final newline', async () => {
     const [sources, texts] = sourcesOf({ 'r-auth': { password: 'by hand\n' } })
     expect((await sources.read(WISH, STATE)).password).toBe('by hand')
@@ -71,7 +79,9 @@ describe('logins', () => {
 test('the digest of the inputs follows their content, and is empty while one is missing', async () => {
   const digest = async (more: object) =>
     (await sourcesOf({ ...AUTH, ...more })[0].read({ ...WISH, inputs: ['users'] }, STATE)).inputs
-  const [a, again, b] = await Promise.all(['a', 'a', 'b'].map(acl => digest({ users: { acl } })))
+  const [a, again, b] = await Promise.all(
+    ['a', 'a', 'b'].map(acl => digest({ users: { 'server.acl': acl } })),
+  )
   expect([a === again, a === b, await digest({})]).toEqual([true, false, ''])
 })
 
@@ -96,14 +106,14 @@ describe('a certificate', () => {
   })
 
   test.each([
-    ['key', foreign.key, 'tls.key is not the key of tls.crt'],
-    ['cert', own.cert.slice(0, 200), 'PEM format'],
-    ['ca', 'nothing', 'PEM format'],
+    ['key', foreign.key, 'key values mismatch'],
+    ['cert', own.cert.slice(0, 200), 'bad end line'],
+    ['ca', foreign.ca, 'certificate'],
   ])('with a wrong %s is not taken', async (part, text, problem) => {
     const [sources] = sourcesOf({ ...AUTH, 'r-tls': filesOf({ ...own, [part]: text }) })
     expect(await sources.read(WITH_TLS, secure(own))).toMatchObject({
       certificate: undefined,
-      problems: [expect.stringContaining(problem)],
+      problems: [expect.stringMatching(new RegExp(`r-tls cannot be used: .*${problem}`))],
     })
   })
 
