@@ -449,7 +449,7 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.7.0
   data:
-    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
+    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
       holdfast-1.holdfast-data.default.svc.cluster.local:6379
@@ -580,11 +580,9 @@
         - get
         - patch
       resourceNames:
-        - holdfast-state
-        - holdfast-binding
         - holdfast-auth
-        - holdfast-tls
-        - holdfast-bus
+        - holdfast-binding
+        - holdfast-state
     - apiGroups:
         - ""
       resources:
@@ -607,6 +605,15 @@
         - statefulsets
       verbs:
         - list
+    - apiGroups:
+        - apps
+      resources:
+        - statefulsets/scale
+      verbs:
+        - patch
+      resourceNames:
+        - holdfast
+        - holdfast-sentinel
     - apiGroups:
         - ""
       resources:
@@ -972,7 +979,9 @@
   spec:
     replicas: 1
     strategy:
-      type: Recreate
+      rollingUpdate:
+        maxSurge: 0
+        maxUnavailable: 1
     progressDeadlineSeconds: 86400
     selector:
       matchLabels:
@@ -1064,7 +1073,7 @@
               - name: HOLDFAST_STATE_FILE
                 value: /etc/holdfast/state/state
               - name: HOLDFAST_VALUES
-                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"hasControlTls":false}'
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -1132,7 +1141,7 @@
               secretName: holdfast-state
           - name: token
             projected:
-              defaultMode: 440
+              defaultMode: 288
               sources:
                 - serviceAccountToken:
                     path: token
@@ -1196,19 +1205,11 @@
                       app.kubernetes.io/name: holdfast
                       app.kubernetes.io/instance: holdfast
                       app.kubernetes.io/component: proxy
+                  matchLabelKeys:
+                    - pod-template-hash
         topologySpreadConstraints:
           - maxSkew: 1
             topologyKey: topology.kubernetes.io/zone
-            whenUnsatisfiable: ScheduleAnyway
-            labelSelector:
-              matchLabels:
-                app.kubernetes.io/name: holdfast
-                app.kubernetes.io/instance: holdfast
-                app.kubernetes.io/component: proxy
-            matchLabelKeys:
-              - pod-template-hash
-          - maxSkew: 1
-            topologyKey: kubernetes.io/hostname
             whenUnsatisfiable: ScheduleAnyway
             labelSelector:
               matchLabels:
@@ -1297,7 +1298,7 @@
               - name: HOLDFAST_STATE_FILE
                 value: /etc/holdfast/state/state
               - name: HOLDFAST_VALUES
-                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"hasControlTls":false}'
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -1379,7 +1380,7 @@
               secretName: holdfast-state
           - name: token
             projected:
-              defaultMode: 440
+              defaultMode: 288
               sources:
                 - serviceAccountToken:
                     path: token
@@ -1523,7 +1524,7 @@
               - name: HOLDFAST_STATE_FILE
                 value: /etc/holdfast/state/state
               - name: HOLDFAST_VALUES
-                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false}'
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"hasControlTls":false}'
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -1612,7 +1613,7 @@
               secretName: holdfast-state
           - name: token
             projected:
-              defaultMode: 440
+              defaultMode: 288
               sources:
                 - serviceAccountToken:
                     path: token
@@ -1769,7 +1770,7 @@
               - name: HOLDFAST_STATE_FILE
                 value: /etc/holdfast/state/state
               - name: HOLDFAST_VALUES
-                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379},"hasControlTls":false,"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"open":["quorum-writes"]}'
+                value: '{"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"hasControlTls":false,"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"open":["quorum-writes"]}'
               - name: HOLDFAST_SERVICE_ACCOUNT
                 value: /var/run/secrets/kubernetes.io/serviceaccount
               - name: HOLDFAST_SERVICES
@@ -1875,7 +1876,7 @@
               secretName: holdfast-state
           - name: token
             projected:
-              defaultMode: 440
+              defaultMode: 288
               sources:
                 - serviceAccountToken:
                     path: token
