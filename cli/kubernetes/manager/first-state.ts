@@ -5,24 +5,13 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { maxmemoryOf } from '../state/memory.ts'
-import type { Found, State } from '../state/state.ts'
+import { type Found, type State, UNKNOWN } from '../state/state.ts'
 import type { Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
 import type { ReleasePod } from './workloads.ts'
 
 /** After this time a majority of the servers is enough, so that a pod which fits on no node stops nothing. */
 const PATIENCE_MS = 30_000
-
-/** A release of an earlier chart whose servers had no volumes, and have all been replaced at once. */
-export const UNKNOWN: Found = {
-  modes: { quorumWrites: 'no', sharedConfig: 'yes' },
-  maxmemory: 0,
-  password: '',
-  controlToken: '',
-  busSecret: '',
-  hasTls: false,
-  certificate: null,
-}
 
 export interface Past {
   /** Null for a new release. */

@@ -9,8 +9,7 @@ import { connect, createServer } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { TLS_FILES } from '../pod.ts'
 import type { Secrets } from '../secrets.ts'
-import type { Certificate, Found, State } from '../state/state.ts'
-import { UNKNOWN } from './first-state.ts'
+import { type Certificate, type Found, type State, UNKNOWN } from '../state/state.ts'
 import type { Source, Wish } from './wish.ts'
 
 /** What cannot be read is missing, and `problems` says why. */
@@ -113,7 +112,7 @@ function newLogin(): string {
   return randomBytes(16).toString('hex')
 }
 
-/** All pods would take it at once, so one with which they cannot connect to each other must not reach them. */
+/** All pods would take it at once, so one with which they cannot reach each other must not reach them. */
 async function faultOf(certificate: Certificate): Promise<string | null> {
   const [near, far] = duplexPair()
   try {

@@ -40,7 +40,7 @@ export interface Wish {
   readonly direct: Peer
   /** Null if the chart has rendered no proxies. */
   readonly proxy: Peer | null
-  /** The components whose pods the manager replaces. The user replaces a lone server, and with `OnDelete` all. */
+  /** The components whose pods the manager replaces: not a lone server, nor servers with `OnDelete`. */
   readonly evicted: readonly string[]
   /** Those of them whose pods prefer nodes, and zones, of their own. */
   readonly spreads: Readonly<Record<'node' | 'zone', readonly string[]>>

@@ -45,6 +45,17 @@ export interface Found {
   readonly certificate: Certificate | null
 }
 
+/** A release of an earlier chart whose servers had no volumes, and have all been replaced at once. */
+export const UNKNOWN: Found = {
+  modes: { quorumWrites: 'no', sharedConfig: 'yes' },
+  maxmemory: 0,
+  password: '',
+  controlToken: '',
+  busSecret: '',
+  hasTls: false,
+  certificate: null,
+}
+
 export interface State extends Found {
   /** Wall-clock ms. It orders the copies while the API does not answer. */
   readonly writtenAt: number

@@ -1,8 +1,8 @@
 /* What the manager makes of a release that has no state. */
 import { describe, expect, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
-import { firstState, pastOf, UNKNOWN } from '../../../cli/kubernetes/manager/first-state.ts'
-import type { Found } from '../../../cli/kubernetes/state/state.ts'
+import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
+import { type Found, UNKNOWN } from '../../../cli/kubernetes/state/state.ts'
 import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
 
 const LONG_MS = 3_600_000

@@ -55,7 +55,7 @@ test.each([
 
 test.each([
   [3, 7, 4],
-  [1, 3, 3],
+  [2, 5, 3],
   [1, 0, 1],
   [5, 3, 5],
 ])('values with %i servers and a sync set of %i keep %i', (wanted, voters, size) => {
