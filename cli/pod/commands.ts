@@ -13,6 +13,7 @@ import type { Loan } from '../tools/flags.ts'
 import { print } from '../tools/output.ts'
 import { run, tool } from '../tools/subcommand.ts'
 import { chartWay, hostIn } from './chart-ways.ts'
+import { spareTheServer } from './memory-guard.ts'
 import { headlessServices, isInside, ownRelease, podNamed, type Release } from './release.ts'
 
 const LOOK_UP_MS = 2000
@@ -22,6 +23,7 @@ const OF_THE_CLUSTER = ['check', 'fix', 'rebalance', 'quorum-writes']
 export function settleInPod(program: Command, args: readonly string[]): void {
   inForce(shell().env)
   const release = ownRelease()!
+  spareTheServer(release)
   const cluster = program.commands.find(each => each.name() === 'cluster')!
   for (const verb of cluster.commands.filter(each => OF_THE_CLUSTER.includes(each.name())))
     verb.registeredArguments.at(-1)!.argOptional()

@@ -14,6 +14,8 @@ export interface Release {
   /** The pod that this process runs in. */
   readonly pod: string
   readonly isCluster: boolean
+  /** False with Roles of the user's. */
+  readonly hasManager: boolean
   /** host:port of the proxies' Service. */
   readonly url: string | undefined
   /** The hosts that the variables name. */
@@ -37,6 +39,7 @@ export function ownRelease(): Release | null {
     namespace: env.POD_NAMESPACE ?? '',
     pod: env.POD_NAME ?? '',
     isCluster: Boolean(cluster),
+    hasManager: Boolean(env.HOLDFAST_STATE),
     url: url || undefined,
     hosts: [...addresses.map(each => each && hostOf(each)), env.POD_NAME, env.POD_IP].flatMap(
       each => each || [],

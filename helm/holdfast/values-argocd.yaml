@@ -1,5 +1,5 @@
-# What `helm install` gives a new release, for Argo CD and `helm template`, which cannot tell that a release is new.
-# A release that runs without shared settings needs `server.sharedConfig: prepare` first; see the README.
+# What a new release gets anyway. With rbac.create=false there is no manager to decide that, and Argo CD and
+# `helm template` need this file. A release without shared settings then needs `server.sharedConfig: prepare` first.
 server:
   quorumWrites: receipt
   sharedConfig: "yes"

@@ -55,6 +55,8 @@ describe.each([
     })
     expect([await loginsWith(password), await loginsWith(old)]).toEqual([['PONG'], ['PONG']])
     expect(decodeURIComponent(new URL(release.url).password)).toBe(password)
+    await applications.stop()
+    await applications.start()
     await applications.through('old password ends', 'planned', async () => {
       await release.upgrade({ 'auth.oldPasswordSeconds': 0 })
       await release.untilEvent(/old password is no longer valid/)

@@ -56,7 +56,7 @@ test('the Service leads to the old server, also while a pod is replaced', async 
 })
 
 test('the takeover loses no write, and can be typed twice', async () => {
-  const command = 'exec holdfast-0 -c server -- node /app/kubernetes/main.js take-over'
+  const command = 'exec holdfast-0 -c server -- holdfast take-over'
   for (const _ of [1, 2]) expect(await release.kubectl(command)).toContain('has taken over')
   expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 0 })
   expect((await expectAllWrites('takeover')).errors).toEqual([])

@@ -1,4 +1,4 @@
-/* Two releases, of which one is the standby of the other, with the commands of the chart's README. */
+/* Two releases, of which one is the standby of the other, with the commands of docs/kubernetes.md. */
 import { expect, test } from 'vitest'
 import { countDuring } from './counter.ts'
 import { endpointsOf, until } from './kubernetes.ts'
@@ -14,7 +14,7 @@ const west = useRelease('west', {
 })
 
 const site = (release: Release, line: string) =>
-  release.kubectl(`exec holdfast-sentinel-0 -- node /app/kubernetes/main.js site ${line}`)
+  release.kubectl(`exec holdfast-sentinel-0 -- holdfast site ${line}`)
 const ask = async (release: Release, line: string) => release.ask(await release.pod('holdfast-1'), line)
 const admit = ({ values }: Release, { namespace }: Release) => {
   const matchLabels = { 'kubernetes.io/metadata.name': namespace }

@@ -20,6 +20,7 @@ export class Events {
   private readonly namespace: string
   private readonly name: string
   private readonly log: (text: string) => void
+  private uid: string | undefined
   private warned = new Map<string, number>()
   private mirrored = new Set<string>()
 
@@ -62,7 +63,7 @@ export class Events {
     return this.post(severity === 'info' ? 'Normal' : 'Warning', reason, spelled(text), id, at)
   }
 
-  private post(
+  private async post(
     type: string,
     reason: string,
     message: string,
@@ -70,9 +71,14 @@ export class Events {
     at: string = new Date().toISOString(),
   ): Promise<boolean> {
     const { name, namespace } = this
+    // `kubectl describe` and Argo CD find the events of an object by its UID.
+    this.uid ??= await this.api.ask('GET', `/apis/apps/v1/namespaces/${namespace}/deployments/${name}`).then(
+      text => JSON.parse(text).metadata.uid,
+      () => undefined,
+    )
     const event = {
       metadata: { name: `${name}.${hash('sha1', id).slice(0, 16)}` },
-      involvedObject: { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name },
+      involvedObject: { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name, uid: this.uid },
       source: { component: 'holdfast' },
       type,
       reason,

@@ -13,12 +13,7 @@ metadata:
 spec:
   replicas: 1
   strategy:
-    {{- if .Values.cluster.enabled }}
     type: Recreate
-    {{- else }}
-    # Recreate would wait for a pod on a dead node.
-    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
-    {{- end }}
   # It is ready when a change or a resharding is done.
   progressDeadlineSeconds: 86400
   selector:

@@ -50,6 +50,7 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
 - {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch], resourceNames: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | toJson }}}
 - {apiGroups: [""], resources: [events], verbs: [create]}
+- {apiGroups: [apps], resources: [deployments], verbs: [get], resourceNames: [{{ $name }}-manager]}
 - {apiGroups: [""], resources: [pods/eviction], verbs: [create]{{ if not (include "holdfast.hasProxy" .) }}, resourceNames: {{ include "holdfast.podNames" . }}{{ end }}}
 {{- if .Values.cluster.enabled }}
 {{- $shards := list }}
