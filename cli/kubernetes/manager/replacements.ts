@@ -1,4 +1,4 @@
-/** What the manager does to pods: it evicts outdated and stacked ones, and keeps a majority of the servers. */
+/** What the manager does to pods: it evicts outdated and stacked ones, and keeps a majority of servers. */
 import type { Api } from '../api.ts'
 import { infoOf } from '../contact.ts'
 import { readCredentials, required, requiredNumber } from '../pod.ts'
