@@ -5,14 +5,12 @@ import { Applications } from './applications.ts'
 import { kill, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
-const quick = { 'server.minReadySeconds': 5, 'sentinel.minReadySeconds': 5 }
-
 describe.each([
   ['sentinels', 'helm', {}],
   ['sentinels', 'manifests', {}],
   ['cluster', 'manifests', { 'cluster.enabled': true }],
 ] as const)('%s by %s', (kind, route, values) => {
-  const release = useRelease(`changes-${kind}-${route}`, { ...quick, ...values }, route)
+  const release = useRelease(`changes-${kind}-${route}`, values, route)
   const applications = new Applications(release)
   const primary = async () => (await release.settled())[0]!
   const nodes = async () => [...(await release.pods('server')), ...(await release.pods('sentinel'))]

@@ -12,6 +12,7 @@ const POD = {
   HOLDFAST_RELEASE: 'shop',
   POD_NAMESPACE: 'prod',
   POD_NAME: 'db-0',
+  HOLDFAST_STATE: 'db-state',
   HOLDFAST_PASSWORD_FILE,
 }
 
@@ -91,6 +92,20 @@ describe('with sentinels', () => {
     ['init', 'helm -n prod upgrade shop'],
   ])('%s is refused with the way of the chart', async (line, way) => {
     expect(await exec(line)).toMatchObject(refusal(way))
+  })
+
+  test('without a manager, a new password does not begin in the Secret', async () => {
+    expect(await exec('rotate-password', { HOLDFAST_STATE: '' })).toMatchObject(refusal('main.js password'))
+  })
+
+  test('a tool that would exceed the memory of its pod ends, and a small one does not', async () => {
+    const limit = { HOLDFAST_MEMORY_LIMIT: String(2 ** 27) }
+    const ballast = join(directory, 'ballast.cjs')
+    writeFileSync(ballast, 'globalThis.ballast = Buffer.alloc(2 ** 27, 1)')
+    expect(await exec('cli BLPOP none 0.3', limit)).toMatchObject({ code: 0 })
+    expect(await exec('cli BLPOP none 60', { ...limit, NODE_OPTIONS: `--require ${ballast}` })).toMatchObject(
+      refusal("would exceed the pod's 128 MiB"),
+    )
   })
 
   test('the remedy for a dead server is given with kubectl', async () => {
