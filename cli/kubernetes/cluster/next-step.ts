@@ -6,7 +6,7 @@ import { openSlots } from '../../cluster/legacy-move.ts'
 import { idsOf, infoOf, isHeard, isLinked, lackOfAgreement, lackOfService } from '../../cluster/nodes.ts'
 import { planOf } from '../../cluster/reshard.ts'
 import { isAsWanted, type Members, memberAt } from '../members/wanted.ts'
-import { heardOf, type Inventory, podOf } from './inventory.ts'
+import { type HeardPod, heardOf, type Inventory, podOf } from './inventory.ts'
 import { findings, type Loss, ownersIn, type Repair, silence } from './repairs.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
@@ -70,7 +70,9 @@ function recordStep(inventory: Inventory, set: ShardSet): Step | null {
   if (primary === undefined || ownersIn(inventory, set).length !== 1) return null
   const replicas = able.filter(pod => pod.line.primary === primary.id && isLinked(pod))
   if (replicas.length < set.size - 1) return null
-  const pods = able.map(pod => memberAt('server', pod))
+  const isVoter = ({ name }: HeardPod): boolean =>
+    Number(name.slice(set.name.length + 1)) < (set.voters ?? set.size)
+  const pods = able.filter(isVoter).map(pod => memberAt('server', pod))
   const { quorum_state } = infoOf(primary)
   const isDone = quorum_state !== 'forming' && isAsWanted(primary.record?.members ?? [], pods)
   return isDone ? null : { kind: 'record', primary: primary.id, pods }

@@ -50,6 +50,8 @@ type Log = (text: string) => void
 export class ShardKeeper {
   /** What is left to do, or what that waits for; null if nothing. */
   pending: string | null = 'The manager is starting.'
+  /** The size that the values give each StatefulSet, while the manager has scaled it above that. */
+  wantedSizes: Readonly<Record<string, number>> = {}
   private readonly env: NodeJS.ProcessEnv
   private readonly log: Log
   private readonly shards: number
@@ -131,7 +133,7 @@ export class ShardKeeper {
           'Set cluster.enabled to false again, and install the cluster as a second release.',
       )
     }
-    if (shards === this.shards) return sets
+    if (shards === this.shards) return sets.map(set => ({ ...set, voters: this.wantedSizes[set.name] }))
     throw new Mistake(`This manager is for ${this.shards} shards, the StatefulSets for ${shards ?? 'none'}.`)
   }
 

@@ -12,6 +12,8 @@ export interface ShardSet {
   readonly uid: string
   readonly number: number
   readonly size: number
+  /** How many of its pods are to vote, if the others are only there until the sync set has shrunk. */
+  readonly voters?: number | undefined
   /** Whether an upgrade or a rollback to fewer shards leaves it alone. */
   readonly isKept: boolean
 }

@@ -23,7 +23,11 @@ export async function manage(env: NodeJS.ProcessEnv, log: (text: string) => void
   await Promise.all([
     release && repeat(() => release.round()),
     release && repeat(() => release.observe()),
-    shards && repeat(async () => (release?.hasState === false ? STATE_POLL_MS : shards.round())),
+    shards &&
+      repeat(async () => {
+        shards.wantedSizes = release?.wantedSizes ?? {}
+        return release?.hasState === false ? STATE_POLL_MS : shards.round()
+      }),
   ])
 }
 

@@ -38,6 +38,8 @@ export class Reconciler {
   pending: string | null = 'The manager is starting.'
   /** Whether the environment has the logins of the release. */
   hasState = false
+  /** The sizes in the values while the servers are scaled above them; else none. */
+  wantedSizes: Wish['servers'] = {}
   private readonly env: NodeJS.ProcessEnv
   private readonly log: (text: string) => void
   private readonly namespace: string
@@ -117,6 +119,7 @@ export class Reconciler {
     this.heardAt = null
     putInForce(this.env, state)
     this.hasState = true
+    this.wantedSizes = state.isScaledUp ? wish.servers : {}
     const wanted = await this.sources.read(wish, state)
     await this.fillBinding(wish, state)
     const isServing = state.stage === 'serving'

@@ -28,6 +28,8 @@ interface Scene {
   shards?: number
   /** The sizes of the StatefulSets. */
   sizes?: number[]
+  /** As in `ShardSet`, for all of them. */
+  voters?: number
   isKept?: boolean
   isMarked?: boolean
 }
@@ -47,10 +49,11 @@ function stepIn({
   others = [],
   shards = 3,
   sizes = [1, 1, 1],
+  voters,
   isKept = true,
   isMarked,
 }: Scene): string {
-  const sets = sizes.map((size, number) => ({ name: `s${number}`, number, size, isKept }))
+  const sets = sizes.map((size, number) => ({ name: `s${number}`, number, size, voters, isKept }))
   const answerOf = (pod: string): Partial<AskedPod> => {
     const node = [...others, ...known].find(each => each.pod === pod && !each.isDown)
     if (node === undefined) return { answer: new Mistake(`${pod} is silent.`) }
@@ -201,14 +204,15 @@ test('once the release is founded, neither it nor a shard with quorum writes beg
 
 test('a record follows the pods of its shard, once all of them are upgraded and linked', () => {
   const id = { deployment_id: 'shop' }
-  const stepWith = (listed: number[] | null, info: Record<string, string> = id) => {
+  const stepWith = (listed: number[] | null, info: Record<string, string> = id, voters?: number) => {
     const members = listed?.map(n => ({ kind: 'server', host: `s0-${n}.data`, port: 6379, role: 'voter' }))
     const deployment_record = JSON.stringify(members && { id: 'shop', generation: 1, version: 1, members })
     const primary = { ...a, info: { ...id, deployment_record } }
-    return stepIn({ known: [primary, { pod: '0-1', follows: a, info }, b, c], sizes: [2, 1, 1] })
+    return stepIn({ known: [primary, { pod: '0-1', follows: a, info }, b, c], sizes: [2, 1, 1], voters })
   }
   for (const listed of [null, [0], [0, 1, 2]]) expect(stepWith(listed)).toBe('record')
   expect(stepWith([0, 1])).toBe('rest')
+  expect([stepWith([0, 1], id, 1), stepWith([0], id, 1)]).toEqual(['record', 'rest'])
   expect(stepWith(null, {})).toBe('rest')
   expect(stepWith([0], { ...id, master_link_status: 'down' })).toMatch(/^wait/)
 })
