@@ -621,6 +621,14 @@
       verbs:
         - create
     - apiGroups:
+        - apps
+      resources:
+        - deployments
+      verbs:
+        - get
+      resourceNames:
+        - holdfast-manager
+    - apiGroups:
         - ""
       resources:
         - pods/eviction
@@ -979,9 +987,7 @@
   spec:
     replicas: 1
     strategy:
-      rollingUpdate:
-        maxSurge: 0
-        maxUnavailable: 1
+      type: Recreate
     progressDeadlineSeconds: 86400
     selector:
       matchLabels:
