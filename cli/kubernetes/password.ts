@@ -4,7 +4,8 @@
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
-import { answers, type Member, processesOf } from '../deployment/model.ts'
+import { addressIn, hasFlag, listedReplicas } from '../../shared/health/fields.ts'
+import { answers, isAt, type Member, processesOf, type Site } from '../deployment/model.ts'
 import { surveyOtherSite } from '../deployment/survey.ts'
 import { Mistake } from '../mistake.ts'
 import { type Operation, operate } from '../operation/operation.ts'
@@ -18,6 +19,8 @@ export interface PodsPlan extends Plan {
   /** The places of this site's processes. The two sites of a pair log in to each other. */
   readonly own: ReadonlySet<string>
   readonly isPaired: boolean
+  /** The replicas that nobody reaches. */
+  readonly down: readonly Member[]
 }
 
 export async function planForPods(op: Operation, password: string): Promise<PodsPlan> {
@@ -39,6 +42,7 @@ export async function planForPods(op: Operation, password: string): Promise<Pods
     isUnsaved: true,
     own: new Set(processesOf(own).map(({ where }) => where)),
     isPaired: other !== null,
+    down: own.isCluster ? [] : replicasDownIn(own),
   }
 }
 
@@ -52,9 +56,20 @@ export async function changePassword(env: NodeJS.ProcessEnv): Promise<void> {
   await operate(releaseTarget(env), { title: 'rotate-password' }, async op => {
     const plan = await planForPods(op, password)
     // With sentinels and one site, a process other than the primary may be down: it starts with the Secret's.
-    const needed = plan.absent.find(each => plan.isPaired || each === plan.members[0] || 'line' in each)
+    const needed = plan.absent.find(
+      each => plan.isPaired || (each.kind === 'server' && !plan.down.includes(each)),
+    )
     if (needed !== undefined) throw needed.answer
     await addPasswords(plan)
     await usePasswords(plan)
   })
+}
+
+/** One that the primary or the sentinels reach is not down, even if this pod gets no answer. */
+function replicasDownIn({ servers: [primary, ...replicas], watch }: Site): Member[] {
+  const rows = [...listedReplicas(primary?.fields ?? {}), ...(watch?.newest.replicas ?? [])]
+  const reached = rows.filter(row => !hasFlag(row, 's_down')).map(addressIn)
+  return replicas.filter(
+    each => !answers(each) && !(each.answer instanceof Refused) && !reached.some(place => isAt(place, each)),
+  )
 }

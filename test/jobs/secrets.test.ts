@@ -153,7 +153,7 @@ async function changeInPod(bed: SimulatedTestbed, scene: Scene, variant = ''): P
     ...{ POD_NAME: '10', HOLDFAST_DOMAIN: '0.2.2', HOLDFAST_PORT: '6379', POD_NAMESPACE: '-' },
     ...{ HOLDFAST_BIND: '-', HOLDFAST_CONFIG: '-', HOLDFAST_DATA: '-', HOLDFAST_PRIMARY_NAME: 'mymaster' },
     HOLDFAST_SENTINELS: sentinels.join(),
-    HOLDFAST_CLUSTER_SECRET_FILE: variant,
+    HOLDFAST_CLUSTER_SERVICE: variant && '10.0.2.2:6379',
     HOLDFAST_SERVER_USER: 'holdfast-node',
     HOLDFAST_PASSWORD_FILE: join(scene.active.output, 'secrets/password'),
   }
