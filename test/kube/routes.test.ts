@@ -17,17 +17,16 @@ async function expectWhole(release: Release): Promise<void> {
 
 describe('plain manifests', () => {
   const release = useRelease('manifests', {}, 'manifests')
-  const versions = () =>
-    release.kubectl('get sts,deploy,secret/holdfast-auth -o jsonpath={..metadata.generation},{..data}')
+  const versions = () => release.kubectl('get sts,deploy,pdb -o jsonpath={..metadata.generation}')
 
   test('are the same each time, and a second apply changes nothing', async () => {
     await release.install()
     await expectWhole(release)
     expect(await release.manifests()).toBe(await release.manifests())
-    const before = await versions()
+    const before = [await versions(), await release.secret('holdfast-binding')]
     await release.kubectl('diff -f -', await release.manifests())
     await release.apply('upgrade')
-    expect(await versions()).toBe(before)
+    expect([await versions(), await release.secret('holdfast-binding')]).toEqual(before)
   })
 
   test('move to helm and back with their password, and no pod restarts', async () => {
