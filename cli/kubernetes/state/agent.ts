@@ -1,7 +1,7 @@
 /**
  * Makes a pod run by the state. It holds the pod back until there is a state that its own values agree with,
  * which stops a harmful rollout at the first pod. Afterwards it passes on what a process can take while it
- * runs: logins, the control token, the secret of the bus, certificates, and a switch of TLS.
+ * runs: logins, the control token, certificates, and a switch of TLS.
  */
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -126,8 +126,8 @@ export class Agent {
     if (this.part === 'task' || startOf(before) === startOf(state)) return
     const switches = before.hasTls !== state.hasTls
     if (!this.hasStarted || state.stage !== 'serving' || (switches && this.part !== 'server')) this.restart()
-    else if (switches || before.busSecret !== state.busSecret) {
-      this.changeServer(before, state, login).catch((error: Error) => {
+    else if (switches) {
+      this.switchServer(state, login).catch((error: Error) => {
         this.log(`The server cannot switch while it runs: ${error.message}`)
         this.restart()
       })
@@ -135,14 +135,9 @@ export class Agent {
   }
 
   /** Connections outlast the change of their port, so they are closed, and come back by the new transport. */
-  private async changeServer(before: State, state: State, login: Credentials): Promise<void> {
-    if (this.part !== 'server') return
+  private async switchServer(state: State, login: Credentials): Promise<void> {
     const own = { host: required(this.env, 'POD_IP'), port: requiredNumber(this.env, 'HOLDFAST_PORT') }
     using server = await contact(login, 'server', own, ANSWER_MS.patient)
-    // The open links of the bus stay, but a node that restarts could link to none that has the old secret.
-    if (before.busSecret !== state.busSecret)
-      await server.ask('CONFIG', 'SET', 'cluster-secret', state.busSecret)
-    if (before.hasTls === state.hasTls) return
     await server.ask('CONFIG', 'SET', ...this.transport(state).flat())
     const ids = [...String(await server.ask('CLIENT', 'LIST')).matchAll(/^id=(\d+) /gm)].map(([, id]) => id!)
     this.log(`TLS is switched ${state.hasTls ? 'on' : 'off'}`)
