@@ -44,12 +44,22 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
-{{- /* The annotations of an object, with their key, if it has any; takes the root and its own. */ -}}
-{{- define "holdfast.annotations" -}}
-{{- with merge dict (default dict .own) (default dict .root.Values.commonAnnotations) }}
+{{- /* The metadata after an object's name; takes the root, and if it has them its component, shard, labels and `own` annotations. */ -}}
+{{- define "holdfast.metadata" }}
+  namespace: {{ include "holdfast.namespace" .root }}
+  labels:
+    {{- include "holdfast.labels" .root | nindent 4 }}
+    {{- if .component }}{{ include "holdfast.partLabels" . | nindent 4 }}{{ end }}
+    {{- include "holdfast.yaml" .labels | nindent 4 }}
+  {{- with merge dict (default dict .own) .root.Values.commonAnnotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
-{{- end }}
+  {{- end }}
+{{- end -}}
+
+{{- /* Further items of a list, or fields of an object; nothing if there are none. */ -}}
+{{- define "holdfast.yaml" -}}
+{{- with . }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
 {{- /* OpenShift gives each namespace IDs of its own, and refuses pods that ask for those of the chart. */ -}}

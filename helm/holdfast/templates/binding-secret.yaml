@@ -50,10 +50,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ $name }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" . "own" (include "holdfast.renderedMark" (dict "root" . "name" $name) | fromJson)) }}
+  {{- include "holdfast.metadata" (dict "root" . "own" (include "holdfast.renderedMark" (dict "root" . "name" $name) | fromJson)) }}
 type: servicebinding.io/redis
 # Not stringData: Kubernetes merges that into data, where a key stays after the chart has dropped it.
 data:

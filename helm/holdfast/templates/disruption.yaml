@@ -16,11 +16,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ include "holdfast.serverSet" . }}{{ if ne .component "server" }}-{{ .component }}{{ end }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-    {{- include "holdfast.partLabels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" $) }}
+  {{- include "holdfast.metadata" (dict "root" $ "component" .component "shard" .shard) }}
 spec:
   maxUnavailable: {{ $part.podDisruptionBudget.maxUnavailable }}
   # A pod that is not ready protects nothing, and must not keep a node from being drained.

@@ -5,11 +5,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ include "holdfast.fullname" . }}-manager
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: manager
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "manager") }}
 spec:
   replicas: 1
   strategy:

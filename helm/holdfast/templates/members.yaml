@@ -49,10 +49,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "holdfast.roster" . }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" .) }}
 {{- $active := include "holdfast.standbyOf" . }}
 {{- if or (include "holdfast.isManaged" .) (not .Values.cluster.enabled) }}
 data:

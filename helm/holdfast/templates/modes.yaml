@@ -7,10 +7,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" . "own" (dict "helm.sh/resource-policy" "keep")) }}
+  {{- include "holdfast.metadata" (dict "root" . "own" (dict "helm.sh/resource-policy" "keep")) }}
 data:
   {{- with $left }}
   {{- toYaml .data | nindent 2 }}

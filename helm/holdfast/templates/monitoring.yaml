@@ -9,13 +9,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: {{ ternary "PodMonitor" "ServiceMonitor" $byPod }}
 metadata:
   name: {{ include "holdfast.fullname" . | quote }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    {{- with $monitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "labels" $monitor.labels) }}
 spec:
   selector:
     matchLabels:
@@ -46,9 +40,7 @@ spec:
           replacement: {{ include "holdfast.fullname" $ }}-{{ $service }}
         {{- end }}
         {{- end }}
-        {{- with $endpoint.relabelings }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $endpoint.relabelings | nindent 8 }}
       {{- with omit $endpoint "relabelings" }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -78,9 +70,7 @@ spec:
           targetLabel: instance
         - targetLabel: job
           replacement: {{ include "holdfast.fullname" . }}-proxies
-        {{- with $endpoint.relabelings }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $endpoint.relabelings | nindent 8 }}
       {{- with omit $endpoint "relabelings" }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
@@ -101,13 +91,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "holdfast.fullname" . | quote }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    {{- with .Values.metrics.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "labels" .Values.metrics.prometheusRule.labels) }}
 spec:
   groups:
     {{- toYaml $groups | nindent 4 }}
@@ -121,11 +105,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "holdfast.fullname" $ }}-dashboard-{{ base $path | trimSuffix ".json" }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-    {{ $.Values.metrics.dashboards.label }}: "1"
-  {{- include "holdfast.annotations" (dict "root" $ "own" $.Values.metrics.dashboards.annotations) }}
+  {{- include "holdfast.metadata" (dict "root" $ "labels" (dict $.Values.metrics.dashboards.label "1") "own" $.Values.metrics.dashboards.annotations) }}
 data:
   {{ base $path }}: |-
     {{- $.Files.Get $path | nindent 4 }}

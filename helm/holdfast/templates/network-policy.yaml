@@ -28,11 +28,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "holdfast.fullname" $ }}-{{ $component }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-    app.kubernetes.io/component: {{ $component }}
-  {{- include "holdfast.annotations" (dict "root" $) }}
+  {{- include "holdfast.metadata" (dict "root" $ "component" $component) }}
 spec:
   podSelector:
     matchLabels:
@@ -92,9 +88,7 @@ spec:
         - protocol: TCP
           port: {{ $part.port }}
     {{- end }}
-    {{- with $.Values.networkPolicy.extraIngress }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "holdfast.yaml" $.Values.networkPolicy.extraIngress | nindent 4 }}
   {{- end }}
   egress:
     {{- if $hasBus }}
@@ -184,8 +178,6 @@ spec:
           port: {{ . }}
         {{- end }}
     {{- end }}
-    {{- with $.Values.networkPolicy.extraEgress }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "holdfast.yaml" $.Values.networkPolicy.extraEgress | nindent 4 }}
 {{- end }}
 {{- end }}

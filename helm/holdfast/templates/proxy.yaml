@@ -5,17 +5,12 @@
 {{- if and (eq (toString $proxy.enabled) "auto") (not (or $proxy.nodeSelector $proxy.tolerations $proxy.affinity)) }}
 {{- $proxy = merge (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations") (omit $proxy "nodeSelector" "tolerations") }}
 {{- end }}
-{{- $service := .Values.services.proxy }}
 {{- $part := dict "root" . "part" $proxy "component" "proxy" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}-proxy
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: proxy
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "proxy") }}
 spec:
   replicas: {{ $proxy.replicas }}
   strategy:
@@ -32,9 +27,7 @@ spec:
       labels:
         {{- include "holdfast.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: proxy
-        {{- with $proxy.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $proxy.podLabels | nindent 8 }}
       {{- with $proxy.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -89,42 +82,12 @@ spec:
       volumes:
         {{- include "holdfast.volumes" $part | nindent 8 }}
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-proxy
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: proxy
-  {{- include "holdfast.annotations" (dict "root" . "own" $service.annotations) }}
-spec:
-  type: {{ $service.type }}
-  {{- with $service.spec }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-  selector:
-    {{- include "holdfast.selector" . | nindent 4 }}
-    app.kubernetes.io/component: proxy
-  ports:
-    - name: redis
-      port: {{ $service.port }}
-      targetPort: redis
-      {{- if and $service.nodePort (ne $service.type "ClusterIP") }}
-      nodePort: {{ $service.nodePort }}
-      {{- end }}
----
 # For Prometheus: the other Service may be open to the outside.
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-proxies
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: proxy
-    holdfast.io/metrics: "yes"
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "proxy" "labels" (dict "holdfast.io/metrics" "yes")) }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

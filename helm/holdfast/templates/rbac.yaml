@@ -75,10 +75,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ quote $account }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" $ "own" (eq . "server" | ternary $.Values.serviceAccount.annotations dict)) }}
+  {{- include "holdfast.metadata" (dict "root" $ "own" (eq . "server" | ternary $.Values.serviceAccount.annotations dict)) }}
 automountServiceAccountToken: false
 {{- end }}
 {{- $_ := append $roles.endpoints $account | uniq | set $roles "endpoints" }}
@@ -91,10 +88,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" $) }}
+  {{- include "holdfast.metadata" (dict "root" $) }}
 rules:
   {{- include (print "holdfast.rules." $role) $ | nindent 2 }}
 ---
@@ -102,10 +96,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" $) }}
+  {{- include "holdfast.metadata" (dict "root" $) }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

@@ -51,23 +51,17 @@ spec:
         - name: HOLDFAST_BACKUP_S3_ADDRESSING
           value: {{ $backup.s3.addressing | quote }}
         {{- include "holdfast.backupEnvironment" . | trim | nindent 8 }}
-        {{- with .Values.server.extraEnv }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" .Values.server.extraEnv | nindent 8 }}
       volumeMounts:
         - name: tmp
           mountPath: /tmp
         {{- include "holdfast.mounts" $part | nindent 8 }}
         {{- include "holdfast.backupMounts" . | trim | nindent 8 }}
-        {{- with .Values.server.extraVolumeMounts }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" .Values.server.extraVolumeMounts | nindent 8 }}
   volumes:
     - name: tmp
       emptyDir: {}
     {{- include "holdfast.volumes" $part | nindent 4 }}
     {{- include "holdfast.backupVolumes" . | trim | nindent 4 }}
-    {{- with .Values.server.extraVolumes }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+    {{- include "holdfast.yaml" .Values.server.extraVolumes | nindent 4 }}
 {{- end }}

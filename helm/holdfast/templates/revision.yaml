@@ -4,11 +4,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "holdfast.fullname" . }}-revision
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: primary-last
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "primary-last") }}
 data:
   servers: {{ include "holdfast.serverRevision" . | quote }}
 {{- end }}

@@ -101,15 +101,12 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- /* Without a manager and without a look into the cluster, the user makes it, and the pods wait for that. */}}
 {{- if or (include "holdfast.isManaged" $) (and $data (or (ne $name (include "holdfast.authSecret" $)) (hasKey $data $.Values.auth.secretKey))) }}
 ---
+# It is kept like the volumes, because a password or a CA made anew would lock out whoever has the old one.
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ quote $name }}
-  namespace: {{ include "holdfast.namespace" $ }}
-  labels:
-    {{- include "holdfast.labels" $ | nindent 4 }}
-  {{- /* Volumes outlive a release, and a password or a CA made anew would lock out whoever has the old one. */}}
-  {{- include "holdfast.annotations" (dict "root" $ "own" (include "holdfast.renderedMark" (dict "root" $ "name" $name) | fromJson | merge (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false"))) }}
+  {{- include "holdfast.metadata" (dict "root" $ "own" (include "holdfast.renderedMark" (dict "root" $ "name" $name) | fromJson | merge (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false"))) }}
 {{- /* A type cannot change, and this one demands its keys from the start. */}}
 {{- with (lookup "v1" "Secret" (include "holdfast.namespaceName" $) $name | default dict).type }}
 type: {{ . }}
@@ -128,8 +125,5 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ include "holdfast.stateSecret" . }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" .) }}
 {{- end }}

@@ -4,11 +4,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "holdfast.fullname" . }}-sentinel
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: sentinel
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "sentinel") }}
 data:
   {{- with include "holdfast.standbyOf" . }}
   standby-of: {{ quote . }}

@@ -5,11 +5,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "holdfast.fullname" . }}-sentinel
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: sentinel
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "sentinel") }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-sentinels
   replicas: {{ $sentinel.replicas }}
@@ -31,14 +27,10 @@ spec:
       labels:
         {{- include "holdfast.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: sentinel
-        {{- with $sentinel.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $sentinel.podLabels | nindent 8 }}
       annotations:
         checksum/config: {{ omit (include (print $.Template.BasePath "/sentinel-config.yaml") . | fromYaml).data "servers" "standby-of" | toJson | sha256sum }}
-        {{- with $sentinel.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $sentinel.podAnnotations | nindent 8 }}
     spec:
       terminationGracePeriodSeconds: 15
       {{- include "holdfast.podSpec" $part | nindent 6 }}
@@ -60,9 +52,7 @@ spec:
             - name: HOLDFAST_FOLLOW
               value: {{ quote . }}
             {{- end }}
-            {{- with $sentinel.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "holdfast.yaml" $sentinel.extraEnv | nindent 12 }}
           ports:
             - name: sentinel
               containerPort: {{ $sentinel.port }}
@@ -107,12 +97,8 @@ spec:
             - name: tmp
               mountPath: /tmp
             {{- end }}
-            {{- with $sentinel.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-        {{- with $sentinel.sidecars }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+            {{- include "holdfast.yaml" $sentinel.extraVolumeMounts | nindent 12 }}
+        {{- include "holdfast.yaml" $sentinel.sidecars | nindent 8 }}
       volumes:
         - name: config
           configMap:
@@ -122,9 +108,7 @@ spec:
         - name: tmp
           emptyDir: {}
         {{- end }}
-        {{- with $sentinel.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $sentinel.extraVolumes | nindent 8 }}
         {{- if not $sentinel.persistence.enabled }}
         - name: data
           emptyDir: {}

@@ -20,11 +20,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "holdfast.serverConfigMap" . }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: server
-  {{- include "holdfast.annotations" (dict "root" .) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "server") }}
 data:
   server.conf: |
     {{- include "holdfast.ports" (dict "root" . "part" "server" "port" .Values.server.port "control" .Values.server.controlPort) | nindent 4 }}

@@ -12,15 +12,11 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "holdfast.serverSet" $part | quote }}
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    {{- include "holdfast.partLabels" $part | nindent 4 }}
-  {{- include "holdfast.annotations" (dict "root" . "own" (include "holdfast.shardAnnotations" $part | fromJson)) }}
+  {{- include "holdfast.metadata" (dict "root" . "component" "server" "shard" $shard "own" (include "holdfast.shardAnnotations" $part | fromJson)) }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-data
   replicas: {{ $server.replicas }}
-  # All start at once: {{ if $shard }}the cluster says{{ else }}the sentinels say{{ end }} which is the primary. Updates go one by one all the same.
+  # All start at once: the sentinels or the cluster say which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ $server.updateStrategy }}
@@ -41,14 +37,10 @@ spec:
       labels:
         {{- include "holdfast.podLabels" . | nindent 8 }}
         {{- include "holdfast.partLabels" $part | nindent 8 }}
-        {{- with $server.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $server.podLabels | nindent 8 }}
       annotations:
         checksum/config: {{ $checksum }}
-        {{- with $server.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $server.podAnnotations | nindent 8 }}
     spec:
       terminationGracePeriodSeconds: {{ include "holdfast.grace" . }}
       {{- include "holdfast.podSpec" $part | nindent 6 }}
@@ -87,9 +79,7 @@ spec:
             {{- if include "holdfast.follows" . }}
             {{- include "holdfast.followEnvironment" . | trim | nindent 12 }}
             {{- end }}
-            {{- with $server.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "holdfast.yaml" $server.extraEnv | nindent 12 }}
           ports:
             - name: redis
               containerPort: {{ $server.port }}
@@ -102,7 +92,7 @@ spec:
             {{- end }}
             - name: control
               containerPort: {{ $server.controlPort }}
-          # Loading{{ if not $shard }}, and the wait for the sentinels before it,{{ end }} is no reason to begin again.
+          # Loading, and the waits before it, are no reason to begin again.
           startupProbe:
             httpGet:
               path: /healthz
@@ -120,7 +110,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: {{ $server.probes.livenessFailureThreshold }}
           # Whether the pod should get clients. Not /readyz: a primary that refuses writes is still needed, to read and
-          # to delete. A new replica is ready when it has its primary's data{{ if not $shard }} and the sentinels have found it{{ end }}.
+          # to delete. A new replica is ready when it has its primary's data and can be found.
           readinessProbe:
             httpGet:
               path: /servingz
@@ -154,12 +144,8 @@ spec:
             {{- if include "holdfast.follows" . }}
             {{- include "holdfast.followMounts" . | trim | nindent 12 }}
             {{- end }}
-            {{- with $server.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-        {{- with $server.sidecars }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+            {{- include "holdfast.yaml" $server.extraVolumeMounts | nindent 12 }}
+        {{- include "holdfast.yaml" $server.sidecars | nindent 8 }}
       volumes:
         - name: config
           configMap:
@@ -180,9 +166,7 @@ spec:
         {{- if include "holdfast.follows" . }}
         {{- include "holdfast.followVolumes" . | trim | nindent 8 }}
         {{- end }}
-        {{- with $server.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.yaml" $server.extraVolumes | nindent 8 }}
         {{- if not (include "holdfast.hasVolumes" $) }}
         - name: data
           emptyDir: {}

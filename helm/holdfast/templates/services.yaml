@@ -12,12 +12,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-{{ index $headless 0 }}
-  namespace: {{ include "holdfast.namespace" $root }}
-  labels:
-    {{- include "holdfast.labels" $root | nindent 4 }}
-    app.kubernetes.io/component: {{ index $headless 1 }}
-    holdfast.io/metrics: "yes"
-  {{- include "holdfast.annotations" (dict "root" $root) }}
+  {{- include "holdfast.metadata" (dict "root" $root "component" (index $headless 1) "labels" (dict "holdfast.io/metrics" "yes")) }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -32,85 +27,33 @@ spec:
       port: {{ get $control (index $headless 1) }}
       targetPort: control
 {{- end }}
-{{- if .Values.cluster.enabled }}
----
-# Any ready node: clients ask it for the others.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-cluster
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: server
-  {{- include "holdfast.annotations" (dict "root" . "own" .Values.services.cluster.annotations) }}
-spec:
-  type: ClusterIP
-  {{- with .Values.services.cluster.spec }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-  selector:
-    {{- include "holdfast.selector" . | nindent 4 }}
-    app.kubernetes.io/component: server
-  ports:
-    - name: redis
-      port: {{ .Values.services.cluster.port }}
-      targetPort: redis
-{{- else }}
-{{- range $role := list "primary" "replica" }}
-{{- $service := get $root.Values.services $role }}
-{{- if or (eq $role "primary") $service.enabled }}
+{{- /* The Services of applications: the component behind each, and the name of its port there. */}}
+{{- $services := .Values.cluster.enabled | ternary (dict "cluster" "server redis") (dict "primary" "server primary" "sentinel" "sentinel sentinel") }}
+{{- if and .Values.services.replica.enabled (not .Values.cluster.enabled) }}{{ $_ := set $services "replica" "server redis" }}{{ end }}
+{{- if include "holdfast.hasProxy" . }}{{ $_ := set $services "proxy" "proxy redis" }}{{ end }}
+{{- range $kind, $behind := $services }}
+{{- $service := get $.Values.services $kind }}
+{{- $component := splitList " " $behind | first }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}-{{ $role }}
-  namespace: {{ include "holdfast.namespace" $root }}
-  labels:
-    {{- include "holdfast.labels" $root | nindent 4 }}
-    app.kubernetes.io/component: server
-  {{- include "holdfast.annotations" (dict "root" $root "own" $service.annotations) }}
+  name: {{ $name }}-{{ $kind }}
+  {{- include "holdfast.metadata" (dict "root" $ "component" $component "own" $service.annotations) }}
 spec:
-  type: {{ $service.type }}
-  {{- with $service.spec }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
+  type: {{ default "ClusterIP" $service.type }}
+  {{- include "holdfast.yaml" $service.spec | nindent 2 }}
   selector:
-    {{- include "holdfast.selector" $root | nindent 4 }}
-    app.kubernetes.io/component: server
-    {{ include "holdfast.roleLabel" $root }}: {{ $role }}
+    {{- include "holdfast.selector" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $component }}
+    {{- if has $kind (list "primary" "replica") }}
+    {{ include "holdfast.roleLabel" $ }}: {{ $kind }}
+    {{- end }}
   ports:
-    - name: redis
+    - name: {{ eq $kind "sentinel" | ternary "sentinel" "redis" }}
       port: {{ $service.port }}
-      targetPort: {{ eq $role "primary" | ternary "primary" "redis" }}
+      targetPort: {{ splitList " " $behind | last }}
       {{- if and $service.nodePort (ne $service.type "ClusterIP") }}
       nodePort: {{ $service.nodePort }}
-      {{- end }}
-{{- end }}
-{{- end }}
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ $name }}-sentinel
-  namespace: {{ include "holdfast.namespace" . }}
-  labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
-    app.kubernetes.io/component: sentinel
-  {{- include "holdfast.annotations" (dict "root" . "own" .Values.services.sentinel.annotations) }}
-spec:
-  type: {{ .Values.services.sentinel.type }}
-  {{- with .Values.services.sentinel.spec }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-  selector:
-    {{- include "holdfast.selector" . | nindent 4 }}
-    app.kubernetes.io/component: sentinel
-  ports:
-    - name: sentinel
-      port: {{ .Values.services.sentinel.port }}
-      targetPort: sentinel
-      {{- if and .Values.services.sentinel.nodePort (ne .Values.services.sentinel.type "ClusterIP") }}
-      nodePort: {{ .Values.services.sentinel.nodePort }}
       {{- end }}
 {{- end }}

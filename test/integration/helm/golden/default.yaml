@@ -807,28 +807,6 @@
 - apiVersion: v1
   kind: Service
   metadata:
-    name: holdfast-proxy
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
-      app.kubernetes.io/component: proxy
-  spec:
-    type: ClusterIP
-    selector:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/component: proxy
-    ports:
-      - name: redis
-        port: 6379
-        targetPort: redis
-- apiVersion: v1
-  kind: Service
-  metadata:
     name: holdfast-proxies
     namespace: default
     labels:
@@ -927,6 +905,28 @@
       - name: redis
         port: 6379
         targetPort: primary
+- apiVersion: v1
+  kind: Service
+  metadata:
+    name: holdfast-proxy
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.7.0
+      app.kubernetes.io/component: proxy
+  spec:
+    type: ClusterIP
+    selector:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/component: proxy
+    ports:
+      - name: redis
+        port: 6379
+        targetPort: redis
 - apiVersion: v1
   kind: Service
   metadata:
