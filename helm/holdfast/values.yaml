@@ -63,7 +63,7 @@ tls:
   existingSecret: ""
   # -- Whether clients need a certificate of that CA.
   clientCertificates: false
-  # -- Further DNS names for the certificate that the chart makes, such as a load balancer's. They count only when it is made.
+  # -- Further DNS names for the certificate that the chart makes, such as a load balancer's. Later ones need a new CA, and an event says how to get it.
   extraNames: []
   # -- Further IP addresses, likewise.
   extraAddresses: []

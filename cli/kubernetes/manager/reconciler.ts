@@ -21,7 +21,7 @@ import { firstState, pastOf } from './first-state.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
 import { Replacements, sizeFor } from './replacements.ts'
 import { Rotation } from './rotation.ts'
-import { Sources, type Wanted } from './sources.ts'
+import { lackOfNames, Sources, type Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
 import { readWorkloads, type Workloads } from './workloads.ts'
 
@@ -57,6 +57,8 @@ export class Reconciler {
   private needs: State['needs'] | null = null
   private failingSince: number | null = null
   private warnings: readonly string[] = []
+  /** A warning that leaves the manager ready. */
+  private notice: string | null = null
 
   constructor(env: NodeJS.ProcessEnv, log: (text: string) => void) {
     const name = required(env, 'HOLDFAST_FULLNAME')
@@ -77,7 +79,7 @@ export class Reconciler {
     const pauseMs = await this.act().catch((error: Error) => this.wait(error.message))
     if (this.pending !== before)
       this.log(this.pending ? `Waiting: ${this.pending}` : 'Nothing is left to do.')
-    await this.events.warn(this.warnings)
+    await this.events.warn([...this.warnings, this.notice ?? []].flat())
     return pauseMs
   }
 
@@ -122,6 +124,7 @@ export class Reconciler {
     this.wantedSizes = state.isScaledUp ? wish.servers : {}
     const wanted = await this.sources.read(wish, state)
     await this.fillBinding(wish, state)
+    this.notice = wanted.certificate ? lackOfNames(wish.tls, wanted.certificate) : null
     const isServing = state.stage === 'serving'
     this.warnings = [...(isServing ? refusalsOf(state, wish) : []), ...wanted.problems]
     if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)

@@ -4,6 +4,7 @@
  */
 import { hash, randomBytes, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
+import { isIP } from 'node:net'
 import { duplexPair } from 'node:stream'
 import { connect, createServer } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
@@ -97,15 +98,32 @@ export class Sources {
     }
   }
 
-  /** In the order of `TLS_FILES`. A certificate from elsewhere is not kept, because nobody would renew it. */
+  /** In the order of `TLS_FILES`. One from elsewhere is not kept, since nobody would renew it. */
   private async own(tls: Wish['tls'], had: Found | null): Promise<string[]> {
     const kept = had?.certificate
-    const isOwn = kept && new X509Certificate(kept.cert).issuer.startsWith(`CN=${this.authority}`)
+    const isOwn =
+      kept &&
+      new X509Certificate(kept.cert).issuer.startsWith(`CN=${this.authority}`) &&
+      lackOfNames(tls, kept) === null
     const { ca, cert, key } = isOwn
       ? kept
       : await (await import('./certificate.ts')).newCertificate(this.authority, this.name, tls)
     return [ca, cert, key]
   }
+}
+
+/** A new certificate needs a new CA, which locks out the clients that trust the old. So the user decides. */
+export function lackOfNames({ isOwn, extras, secret }: Wish['tls'], { cert }: Certificate): string | null {
+  const shown = new X509Certificate(cert)
+  const missing = extras.filter(
+    each => !(isIP(each) ? shown.checkIP(each) : shown.checkHost(each.replace('*', 'any'))),
+  )
+  if (!isOwn || missing.length === 0) return null
+  const emptied = JSON.stringify({ data: Object.fromEntries(Object.values(TLS_FILES).map(key => [key, ''])) })
+  return (
+    `The certificate lacks ${missing.join(', ')}, and cannot be extended. For a new one, ` +
+    `with a new CA that all clients need: kubectl patch secret ${secret} -p '${emptied}'`
+  )
 }
 
 function newLogin(): string {

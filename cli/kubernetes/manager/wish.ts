@@ -30,7 +30,8 @@ export interface Wish {
   /** The number of pods of each StatefulSet of servers. */
   readonly servers: Readonly<Record<string, number>>
   readonly auth: (Source & { passwordKey: string; tokenKey: string; oldPasswordSeconds: number }) | null
-  readonly tls: Source & { isOn: boolean; names: readonly string[]; addresses: readonly string[] }
+  /** `extras` are those of the names and addresses that the values add. */
+  readonly tls: Source & { isOn: boolean } & Record<'names' | 'addresses' | 'extras', readonly string[]>
   readonly bus: Source | null
   /** The Secrets that pods read only at their start. */
   readonly inputs: readonly string[]

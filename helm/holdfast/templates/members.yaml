@@ -35,6 +35,7 @@ tls:
   isOwn: {{ empty $values.tls.existingSecret }}
   isOn: {{ $values.tls.enabled }}
   names: {{ $values.tls.enabled | ternary (include "holdfast.tlsNames" .) "[]" }}
+  extras: {{ concat $values.tls.extraNames $values.tls.extraAddresses | default list | toJson }}
   addresses: {{ prepend $values.tls.extraAddresses "127.0.0.1" | toJson }}
 bus: {{ if $values.cluster.enabled }}{secret: {{ include "holdfast.busSecret" . | quote }}, isOwn: {{ empty $values.cluster.existingSecret }}}{{ end }}
 inputs: {{ list $values.auth.usersSecret $values.events.webhookSecret | compact | toJson }}

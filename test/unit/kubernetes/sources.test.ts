@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:tls'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
-import { Sources } from '../../../cli/kubernetes/manager/sources.ts'
+import { lackOfNames, Sources } from '../../../cli/kubernetes/manager/sources.ts'
 import { type Certificate, UNKNOWN } from '../../../cli/kubernetes/state/state.ts'
 import { secretsIn, textsOf } from '../../support/kubernetes/manager.ts'
 import { STATE, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
@@ -86,6 +86,15 @@ test('the digest of the inputs follows their content, and is empty while one is 
 
 describe('a certificate', () => {
   const secure = (certificate: Certificate | null) => ({ ...STATE, hasTls: true, certificate })
+
+  test('that lacks an added name stays with a warning, and is made anew once it is emptied', async () => {
+    const tls = { ...WITH_TLS.tls, names: ['*.example.com'], extras: ['*.example.com', '127.0.0.1'] }
+    const read = async (files: Record<string, string>) =>
+      (await sourcesOf({ ...AUTH, 'r-tls': files })[0].read({ ...WITH_TLS, tls }, secure(own))).certificate!
+    expect(await read(filesOf(own))).toEqual(own)
+    const emptied = /lacks \*\.example\.com, and .* -p '(.*)'/.exec(lackOfNames(tls, own)!)![1]!
+    expect(lackOfNames(tls, await read(JSON.parse(emptied).data))).toBeNull()
+  })
 
   test("is put back into a wiped Secret if it is the release's own", async () => {
     const [sources, texts] = sourcesOf({ ...AUTH, 'r-tls': {} })
