@@ -10,7 +10,7 @@ import { targetFlagsOf } from '../kubernetes/access.ts'
 import { inForce } from '../kubernetes/state/in-force.ts'
 import { Mistake } from '../mistake.ts'
 import type { Loan } from '../tools/flags.ts'
-import { print } from '../tools/output.ts'
+import { print, warn } from '../tools/output.ts'
 import { run, tool } from '../tools/subcommand.ts'
 import { chartWay, hostIn } from './chart-ways.ts'
 import { spareTheServer } from './memory-guard.ts'
@@ -21,7 +21,7 @@ const LOOK_UP_MS = 2000
 const OF_THE_CLUSTER = ['check', 'fix', 'rebalance', 'quorum-writes']
 
 export function settleInPod(program: Command, args: readonly string[]): void {
-  inForce(shell().env)
+  const blocked = inForce(shell().env)?.blocked ?? []
   const release = ownRelease()!
   spareTheServer(release)
   const cluster = program.commands.find(each => each.name() === 'cluster')!
@@ -35,6 +35,9 @@ export function settleInPod(program: Command, args: readonly string[]): void {
   })
   program.hook('preAction', async (_, command) => {
     const words = [command.parent!, command].filter(each => each !== program).map(each => each.name())
+    if (['status', 'doctor'].includes(words[0]!))
+      for (const text of blocked)
+        warn(`A change of this release is blocked, and pods may be waiting for that. ${text}`)
     const known = { ...release, hosts: [...release.hosts, ...(await podAddresses(release, args))] }
     const members = words[0] === 'cluster' && words[1] !== 'create' ? command.args.slice(1) : command.args
     const isNamed = (host: string): boolean => args.some(arg => lowerCase(arg).includes(lowerCase(host)))

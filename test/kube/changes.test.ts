@@ -77,6 +77,33 @@ describe.each([
     })
   })
 
+  if (kind === 'sentinels' && route === 'manifests')
+    test('TLS without a usable certificate holds up no pod, and status says what is blocked', async () => {
+      const { values } = release
+      await release.createSecret('broken', { 'ca.crt': '-', 'tls.crt': '-', 'tls.key': '-' })
+      const quick = { 'server.minReadySeconds': 0, 'sentinel.minReadySeconds': 0 }
+      await applications.through('TLS with a broken certificate', 'nothing lost', async () => {
+        release.values = { ...values, ...quick, tls: { enabled: true, existingSecret: 'broken' } }
+        await release.apply('upgrade')
+        await release.untilEvent(/The Secret broken cannot be used/)
+        for (const set of ['holdfast', 'holdfast-sentinel'])
+          await release.kubectl(`rollout status sts/${set}`)
+        await applications.writeMore()
+        const status = await release.kubectl([
+          'exec',
+          'holdfast-0',
+          '--',
+          'sh',
+          '-c',
+          'holdfast status 2>&1; true',
+        ])
+        expect(status).toMatch(/A change of this release is blocked.*The Secret broken/)
+        release.values = { ...values, ...quick }
+        await release.apply('upgrade')
+      })
+      release.values = values
+    })
+
   test('TLS is switched on, and off again', async () => {
     for (const isOn of [true, false]) {
       await applications.through(`TLS ${isOn ? 'on' : 'off'}`, 'nothing lost', async () => {

@@ -114,7 +114,7 @@ describe('with sentinels', () => {
       const { spec } = await get(`/apis/apps/v1/namespaces/${original.namespace}/deployments/holdfast-proxy`)
       const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'proxy' }, spec: spec.template.spec }
       await copy.createSecret('holdfast-auth', { password: original.password, 'control-token': '-' })
-      await copy.kubectl('create serviceaccount holdfast-sentinel')
+      await copy.kubectl('create serviceaccount holdfast-proxy')
       await copy.kubectl('create -f -', JSON.stringify(pod))
       const log = () => copy.kubectl('logs proxy')
       await until('it says so', log, text =>

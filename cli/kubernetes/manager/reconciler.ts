@@ -127,7 +127,10 @@ export class Reconciler {
     this.notice = wanted.certificate ? lackOfNames(wish.tls, wanted.certificate) : null
     const isServing = state.stage === 'serving'
     this.warnings = [...(isServing ? refusalsOf(state, wish) : []), ...wanted.problems]
-    if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
+    if (isServing && changeOfFixed(state, wish.fixed) !== null) {
+      await this.write(secret, state, { ...state, blocked: this.warnings })
+      return this.wait(this.warnings[0]!)
+    }
     const isStalled = this.isStalled(workloads)
     // A standby is founded before it is paired, and serves nobody until then.
     const isFounded = mark === 'set' && !wish.bringsData
@@ -135,12 +138,15 @@ export class Reconciler {
     const next = isServing
       ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
-    if (await this.write(secret, state, next.state)) {
+    if (await this.write(secret, state, { ...next.state, blocked: this.warnings })) {
       for (const step of next.steps) await this.events.tell(step)
       return PAUSE_MS.working
     }
     if (isServing) await this.replacements.evictOne(state, wish, workloads, isStalled)
-    return this.wait(this.warnings[0] ?? (state.isScaledUp ? 'The sync set has yet to shrink.' : next.waits))
+    const shrinking = state.isScaledUp ? 'The sync set has yet to shrink.' : null
+    // With `OnDelete` no rollout is under way.
+    const rollout = wish.evicted.includes('server') ? workloads.rollout : null
+    return this.wait(this.warnings[0] ?? shrinking ?? next.waits ?? rollout)
   }
 
   private async advance(
@@ -156,7 +162,11 @@ export class Reconciler {
     const { voters, needs, replacements } = this
     const isScaledUp =
       voters === null ? before.isScaledUp : await replacements.keepMajority(before, wish, workloads, voters)
-    const state = { ...before, needs: needs ?? before.needs, isScaledUp }
+    // Pods whose probes use HTTPS need it until they have a certificate, or have been replaced.
+    const isLacking = wish.tls.isOn && !wanted.certificate && !before.certificate
+    const kept = workloads.rollout === null && !isLacking ? undefined : before.standIn
+    const standIn = isLacking ? (kept ?? (await this.sources.standIn())) : kept
+    const state = { ...before, needs: needs ?? before.needs, isScaledUp, standIn }
     const next = nextState(state, wish, wanted, workloads, isStalled)
     if (wish.auth === null || next.steps.length > 0) return next
     const password = wanted.password ?? state.rotation?.passwords.at(-1) ?? state.password

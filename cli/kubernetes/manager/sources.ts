@@ -25,6 +25,7 @@ export interface Wanted {
 }
 
 const BUS_SECRET_MIN = 16
+const FILES = Object.values(TLS_FILES).join(', ')
 /** Of the users' Secret and the webhook's, which may have further keys for others. */
 const INPUT_KEYS = ['server.acl', 'sentinel.acl', 'url']
 
@@ -83,7 +84,7 @@ export class Sources {
     const certificate = ca && cert && key ? { ca, cert, key } : undefined
     const isNew = certificate && !isOnlyThere && !isDeepStrictEqual(certificate, known?.certificate)
     const fault = isNew ? await faultOf(certificate) : null
-    if (fault) problems.push(`The Secret ${tls.secret} cannot be used: ${fault}.`)
+    if (fault) problems.push(`The Secret ${tls.secret} cannot be used: ${fault}. Check ${FILES}.`)
     const read = await Promise.all(inputs.map(async name => (await this.secrets.read(name))?.data))
     for (const name of inputs.filter((_, at) => !read[at]))
       problems.push(`The Secret ${name} does not exist.`)
@@ -96,6 +97,11 @@ export class Sources {
       inputs: read.includes(undefined) ? '' : hash('sha256', JSON.stringify(texts)),
       problems,
     }
+  }
+
+  async standIn(): Promise<Certificate> {
+    const { newCertificate } = await import('./certificate.ts')
+    return newCertificate('stand-in', this.name, { names: ['localhost'], addresses: [] })
   }
 
   /** In the order of `TLS_FILES`. One from elsewhere is not kept, since nobody would renew it. */

@@ -82,7 +82,8 @@ export class Agent {
     const { POD_NAMESPACE: namespace, HOLDFAST_FULLNAME: name } = given
     const manager = `"kubectl logs --namespace ${namespace} deployment/${name}-manager"`
     if (state === null) return `the manager has not filled the Secret ${given.HOLDFAST_STATE}; see ${manager}`
-    if (own.hasControlTls && state.certificate === null) return `there is no certificate yet; see ${manager}`
+    if (own.hasControlTls && !(state.certificate ?? state.standIn))
+      return `there is no certificate yet; see ${manager}`
     return changeOfFixed(state, own.fixed) ?? (own.memory ? lackOfMemory(own.memory, state) : null)
   }
 

@@ -26,7 +26,8 @@ const yesOrNo = (is: boolean): string => (is ? 'yes' : 'no')
 
 /** Those that a switch of TLS changes. A server takes them while it runs. */
 export function transportOf(state: State, own: OwnValues, port: number, tlsFolder: string): Directives {
-  const { hasTls, certificate } = state
+  const { hasTls } = state
+  const certificate = state.certificate ?? state.standIn
   const file = (name: string): string | undefined => (certificate ? join(tlsFolder, name) : undefined)
   const endpoint = 'cluster-preferred-endpoint-type'
   return {

@@ -35,16 +35,17 @@ export function putInForce(env: NodeJS.ProcessEnv, state: State): void {
     passwords: JSON.stringify(state.rotation?.passwords ?? []),
   }
   for (const [name, text] of Object.entries(files)) putFile(runPath(env, name), text)
-  for (const [part, text] of Object.entries(state.certificate ?? {}))
+  for (const [part, text] of Object.entries(state.certificate ?? state.standIn ?? {}))
     putFile(runPath(env, `tls/${TLS_FILES[part as keyof typeof TLS_FILES]}`), text)
   putFile(runPath(env, STATE_KEY), JSON.stringify(state))
   setVariables(env, state)
 }
 
-/** For a command that is run in a pod. It does nothing elsewhere, or before the pod has the state. */
-export function inForce(env: NodeJS.ProcessEnv): void {
+/** For a command that is run in a pod. Elsewhere, and before the pod has the state, it returns null. */
+export function inForce(env: NodeJS.ProcessEnv): State | null {
   const state = env.HOLDFAST_RUN ? stateAt(runPath(env, STATE_KEY)) : null
   if (state !== null) setVariables(env, state)
+  return state
 }
 
 function setVariables(env: NodeJS.ProcessEnv, state: State): void {

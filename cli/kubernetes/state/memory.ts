@@ -65,6 +65,6 @@ export function lackOfMemory(memory: Memory, state: State): string | null {
   const [data, given] = [needs.limit - RUNTIME, maxmemory].map(bytes => `${Math.round(bytes / MIB)} MiB`)
   return (
     `the servers hold ${data}, which do not fit into a maxmemory of ${given}. Raise server.maxmemory or ` +
-    'server.resources.limits.memory again, or delete keys'
+    'server.resources.limits.memory again soon, because each server that restarts meanwhile waits'
   )
 }

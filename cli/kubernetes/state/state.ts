@@ -88,6 +88,10 @@ export interface State extends Found {
   readonly inputs: string
   /** Whether the manager has scaled the servers above the values, to keep a majority. */
   readonly isScaledUp: boolean
+  /** For the control ports while the Secret has no usable certificate, so that no pod has to wait for it. */
+  readonly standIn?: Certificate | undefined
+  /** Sentences on the changes that the manager cannot carry out. `holdfast status` repeats them. */
+  readonly blocked?: readonly string[]
   /** The UIDs of pods that must be replaced. */
   readonly outdated: readonly string[]
   /** The nodes and zones in which pods of the release have run, the latest last. */

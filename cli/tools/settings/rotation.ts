@@ -39,7 +39,7 @@ export interface Plan {
   /** The new passwords by user. */
   readonly onServers: ReadonlyMap<string, string>
   readonly onSentinels: ReadonlyMap<string, string>
-  /** The processes are pods, which write their files at each start. */
+  /** The processes are pods, which write their files at each start. Their manager reports the steps. */
   readonly isUnsaved?: boolean
 }
 
@@ -112,8 +112,8 @@ export async function addPasswords(plan: Plan): Promise<void> {
   const { isFirst, processes } = plan
   await step(plan, each => setUsers(plan, each, false))
   const closed = processes.filter(({ hashes }) => isFirst || hashes.has(DEFAULT_USER))
-  print(`The new password is valid on ${count(closed.length, 'node')}.`)
-  if (closed.length < processes.length) print('The sentinels without a password stay so.')
+  report(plan, `The new password is valid on ${count(closed.length, 'node')}.`)
+  if (closed.length < processes.length) report(plan, 'The sentinels without a password stay so.')
 }
 
 export async function usePasswords(plan: Plan): Promise<void> {
@@ -130,7 +130,7 @@ export async function usePasswords(plan: Plan): Promise<void> {
       ...(ofPeers && isClosed ? [['SENTINEL', 'CONFIG', 'SET', 'sentinel-pass', ofPeers]] : []),
     ]
   })
-  if (absent.length === 0) print('The nodes log in to each other with new secrets.')
+  if (absent.length === 0) report(plan, 'The nodes log in to each other with new secrets.')
 }
 
 export async function removePasswords(plan: Plan): Promise<void> {
@@ -139,7 +139,7 @@ export async function removePasswords(plan: Plan): Promise<void> {
   await step(plan, each => [...(each.isServer ? [required] : []), ...setUsers(plan, each, true)])
   await sleep(TICKS_MS)
   const result = plan.isFirst ? 'Clients need the password now.' : 'The old passwords are removed.'
-  print(`${result} Connections that are open stay logged in.`)
+  report(plan, `${result} Connections that are open stay logged in.`)
 }
 
 /** They come before the servers, because a repetition knows a first password by a server without one. */
@@ -169,4 +169,8 @@ export async function step(plan: Plan, requestsOf: (process: Process) => string[
       await session.ask('ACL', 'SAVE')
     await session.ask(...(isServer ? ['CONFIG', 'REWRITE'] : ['SENTINEL', 'FLUSHCONFIG']))
   }
+}
+
+function report({ isUnsaved }: Plan, line: string): void {
+  if (!isUnsaved) print(line)
 }

@@ -48,6 +48,9 @@ take less of it where proxies or backups need the room (cli/kubernetes/state/mem
 {{- $state := include "holdfast.state" . | fromJson -}}
 {{- $amount := include "holdfast.maxmemory" . | int64 -}}
 {{- $limit := include "holdfast.limit" . | int64 -}}
+{{- if and (not $limit) (eq (toString .Values.server.maxmemory) "") (not (include "holdfast.has" . | fromJson)) -}}
+{{- include "holdfast.refuse" "server.resources.limits.memory is empty, so the servers would grow until their nodes run short. Give a limit, or set server.maxmemory; 0 stands for no bound" -}}
+{{- end -}}
 {{- if and $state $amount (or (not $state.maxmemory) (lt $amount (int64 $state.maxmemory))) -}}
 {{- if or (lt $amount (int64 $state.needs.maxmemory)) (and $limit (lt $limit (int64 $state.needs.limit))) -}}
 {{- include "holdfast.refuse" (printf "%s: the servers hold %d MiB, which do not fit into a maxmemory of %d MiB. Delete keys first" (empty .Values.server.maxmemory | ternary "server.resources.limits.memory" "server.maxmemory") (sub (div (int64 $state.needs.limit) 1048576) 128) (div $amount 1048576)) -}}

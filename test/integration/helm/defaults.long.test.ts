@@ -114,7 +114,7 @@ describe('a new release', () => {
     [{ 'follow.host': 'redis', 'auth.enabled': false }, 'receipt', 'URL: redis://holdfast-primary.'],
     [{ 'proxy.port': 9379 }, 'receipt', 'the port of clients'],
     [
-      { proxy: null, 'services.proxy': null, 'server.resources': null },
+      { proxy: null, 'services.proxy': null, 'server.resources': null, 'server.maxmemory': 0 },
       'receipt proxy',
       'neither a memory limit',
     ],
@@ -448,7 +448,7 @@ describe('the memory request', () => {
     [{ 'server.resources.limits.memory': 500_000_000 }, '476Mi'],
     [{ 'server.maxmemory': '896MB' }, '1024Mi'],
     [{ 'server.maxmemory': '2gb', 'server.resources.limits': null }, '2596Mi'],
-    [{ 'server.resources.limits': null }, '512Mi'],
+    [{ 'server.resources.limits': null, 'server.maxmemory': 0 }, '512Mi'],
     [{ 'server.resources.requests.memory': '200Mi' }, '200Mi'],
   ])('with %j is %s, also for a restore', (values, wanted) => {
     const objects = render({ ...values, 'backup.restore.from': 's3://bucket/shop' })

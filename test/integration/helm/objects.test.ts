@@ -147,7 +147,8 @@ test('maxmemory follows from the limit', () => {
   expect(lines({ 'server.resources.limits.memory': '64Gi' })).toContain(`maxmemory ${30 * 2 ** 30}\n`)
   expect(lines({ 'server.maxmemory': '800mb' })).toContain(`maxmemory ${800 * 2 ** 20}\n`)
   expect(lines({ 'server.maxmemory': 800_000_000 })).toContain('maxmemory 800000000\n')
-  expect(lines({ 'server.resources.limits': null })).toContain('maxmemory 0\n')
+  expect(lines({ 'server.resources.limits': null, 'server.maxmemory': 0 })).toContain('maxmemory 0\n')
+  expect(() => lines({ 'server.resources': null })).toThrow('server.resources.limits.memory is empty')
   expect(lines({ 'server.config': { save: '' } })).toContain('save ""\n')
   expect(lines({ 'server.config': { save: ['900 1', '300 10'], rdbcompression: false, hz: 20 } })).toMatch(
     /hz 20\nrdbcompression no\nsave 900 1\nsave 300 10\n/,

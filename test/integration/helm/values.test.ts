@@ -115,7 +115,11 @@ describe.each(Object.entries(PLACES))('in %s', (_, argsOf) => {
 })
 
 test('an empty key of an object that Kubernetes defines removes that field', () => {
-  const values = { 'server.resources.limits.memory': null, 'podSecurityContext.fsGroup': null }
+  const values = {
+    'server.resources.limits.memory': null,
+    'server.maxmemory': 0,
+    'podSecurityContext.fsGroup': null,
+  }
   const { spec } = render(values).find(
     ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'holdfast',
   )!
