@@ -27,7 +27,7 @@ test('a shard stays while the others lack the memory, and goes although it and t
   // A move to the paused shard waits at its commit.
   await release.ask(staying[2]!, 'CLIENT PAUSE 240000 WRITE')
   const id = await release.ask(staying[2]!, 'CLUSTER MYID')
-  for (const pod of staying) await release.ask(pod, 'CONFIG SET maxmemory 0')
+  for (const pod of staying) await release.ask(pod, 'CONFIG SET maxmemory 672mb')
   const jobs = () => release.ask(leaving, 'CLUSTER GETSLOTMIGRATIONS')
   await until('that move begins', jobs, text => text.includes(`target_node,${id}`))
   await Promise.all([leaving, ...(await release.pods('manager'))].map(kill))

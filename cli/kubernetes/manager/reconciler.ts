@@ -78,7 +78,7 @@ export class Reconciler {
     const before = this.pending
     const pauseMs = await this.act().catch((error: Error) => this.wait(error.message))
     if (this.pending !== before)
-      this.log(this.pending ? `Waiting: ${this.pending}` : 'Nothing is left to do.')
+      this.log(this.pending ? `Waiting: ${this.pending}` : 'The values are in force.')
     await this.events.warn([...this.warnings, this.notice ?? []].flat())
     return pauseMs
   }
