@@ -36,6 +36,14 @@ test('no account may read another Secret, or change a pod template', async () =>
   }
 })
 
+test('after three drains, the pods are spread again', async () => {
+  await applications.through('three drains', 'planned', async () => {
+    for (const node of ['node-1', 'node-2', 'node-3']) await whileDrained(node, () => release.settled())
+    expect(await spread()).not.toEqual([3, 3, 2])
+    await until('the pods are apart', spread, counts => String(counts) === '3,3,2')
+  })
+})
+
 test('a proxy leaves the Service before Kubernetes has noticed the death of its node', async () => {
   const [dead] = await release.pods('proxy')
   const nodeState = () => release.kubectl(`get node ${dead!.node} --no-headers`)
@@ -47,12 +55,4 @@ test('a proxy leaves the Service before Kubernetes has noticed the death of its 
       await applications.writeMore()
     }),
   )
-})
-
-test('after three drains, the pods are spread again', async () => {
-  await applications.through('three drains', 'planned', async () => {
-    for (const node of ['node-1', 'node-2', 'node-3']) await whileDrained(node, () => release.settled())
-    expect(await spread()).not.toEqual([3, 3, 2])
-    await until('the pods are apart', spread, counts => String(counts) === '3,3,2')
-  })
 })
