@@ -12,7 +12,7 @@ import { Roster } from '../members/roster.ts'
 import { required } from '../pod.ts'
 import { type Secret, Secrets } from '../secrets.ts'
 import { putInForce } from '../state/in-force.ts'
-import { needsOf } from '../state/memory.ts'
+import { needsOf, steadied } from '../state/memory.ts'
 import { changeOfFixed, STATE_KEY, type State, VOLUME_KEY } from '../state/state.ts'
 import { bindingOf } from './binding.ts'
 import { askEarlierServer, earlierNote, hadProxy } from './earlier-chart.ts'
@@ -166,7 +166,7 @@ export class Reconciler {
     const isLacking = wish.tls.isOn && !wanted.certificate && !before.certificate
     const kept = workloads.rollout === null && !isLacking ? undefined : before.standIn
     const standIn = isLacking ? (kept ?? (await this.sources.standIn())) : kept
-    const state = { ...before, needs: needs ?? before.needs, isScaledUp, standIn }
+    const state = { ...before, needs: steadied(before.needs, needs), isScaledUp, standIn }
     const next = nextState(state, wish, wanted, workloads, isStalled)
     if (wish.auth === null || next.steps.length > 0) return next
     const password = wanted.password ?? state.rotation?.passwords.at(-1) ?? state.password

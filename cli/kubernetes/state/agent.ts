@@ -105,12 +105,13 @@ export class Agent {
   }
 
   private apply(state: State): void {
-    const { env } = this
+    const { env, state: before } = this
     this.state = state
     putInForce(env, state)
     if (this.part === 'proxy')
       Object.assign(env, { HOLDFAST_PASSWORD: state.password, HOLDFAST_USER: env.HOLDFAST_SERVER_USER })
-    if (this.part !== 'server') return
+    // The server waits for the disk here, so the figures that often change are not worth a copy.
+    if (this.part !== 'server' || (before !== null && lastingOf(before) === lastingOf(state))) return
     try {
       keepCopy(env, state)
     } catch (error) {
@@ -159,4 +160,8 @@ export class Agent {
 function startOf(state: State): string {
   const { modes, sharing, maxmemory, password, rotation, busSecret, hasTls } = state
   return JSON.stringify([modes, sharing, maxmemory, password, rotation?.passwords, busSecret, hasTls])
+}
+
+function lastingOf(state: State): string {
+  return JSON.stringify({ ...state, writtenAt: 0, needs: null, blocked: null, outdated: null, places: null })
 }

@@ -56,6 +56,14 @@ export function needsOf(usedBytes: number, evicts: boolean): State['needs'] {
   return { maxmemory: evicts ? 0 : used, limit: used + RUNTIME }
 }
 
+/** The same, if the data has only shrunk a little: each new state is sent to all pods. */
+export function steadied(before: State['needs'], now: State['needs'] | null): State['needs'] {
+  if (now === null) return before
+  const isAlike = (was: number, is: number): boolean => is <= was && is >= 0.9 * was - 2 * MIB
+  const usedIn = ({ limit }: State['needs']): number => limit - RUNTIME
+  return isAlike(usedIn(before), usedIn(now)) && isAlike(before.maxmemory, now.maxmemory) ? before : now
+}
+
 /** Why the servers cannot have that memory, or null. The chart refuses the same, where it sees the state. */
 export function lackOfMemory(memory: Memory, state: State): string | null {
   const { needs, maxmemory: had } = state

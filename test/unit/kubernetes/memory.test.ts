@@ -1,6 +1,12 @@
 /* The `maxmemory` of a release's servers. The amounts are MiB. */
 import { expect, test } from 'vitest'
-import { backupBufferOf, lackOfMemory, maxmemoryOf, needsOf } from '../../../cli/kubernetes/state/memory.ts'
+import {
+  backupBufferOf,
+  lackOfMemory,
+  maxmemoryOf,
+  needsOf,
+  steadied,
+} from '../../../cli/kubernetes/state/memory.ts'
 import { MIB, memoryOf, STATE } from '../../support/kubernetes/states.ts'
 
 test.each([
@@ -44,4 +50,10 @@ test.each([
 ])('%i of data (evicted: %s) with a limit of %i are refused: %s', (used, evicts, limit, isRefused) => {
   const lack = lackOfMemory(memoryOf(limit), { ...STATE, needs: needsOf(used * MIB, evicts) })
   expect(lack).toEqual(isRefused ? expect.stringContaining(`hold ${used} MiB, which do not fit`) : null)
+})
+
+test('the needs follow data that grows, and data that shrinks by more than a tenth', () => {
+  const needs = (mebibytes: number) => needsOf(mebibytes * 2 ** 20, false)
+  const after = [510, 460, 440].map(now => steadied(needs(500), needs(now)))
+  expect([...after, steadied(needs(500), null)]).toEqual([510, 500, 440, 500].map(needs))
 })
