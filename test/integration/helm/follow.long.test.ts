@@ -251,15 +251,16 @@ function testFailovers(named: 'sentinel' | 'server'): void {
     await Promise.all([journal.stop(), ...[first, second, third, ...sentinels].map(each => each.kill9())])
   })
 
-  test.runIf(named === 'sentinel')('sentinels of two primaries need the name of one', async () => {
-    await order(sentinels[0], `MONITOR other 127.0.0.1 ${pods.portOf(5) + 2} 2`)
-    pods.start(...ALL)
-    await expect
-      .poll(() => pods.logs[0])
-      .toMatch(/monitors (shop, other|other, shop): set follow.primaryName/)
-    await pods.wipe(...ALL)
-    pods.env.HOLDFAST_FOLLOW_PRIMARY_NAME = 'shop'
-  })
+  if (named === 'sentinel')
+    test('sentinels of two primaries need the name of one', async () => {
+      await order(sentinels[0], `MONITOR other 127.0.0.1 ${pods.portOf(5) + 2} 2`)
+      pods.start(...ALL)
+      await expect
+        .poll(() => pods.logs[0])
+        .toMatch(/monitors (shop, other|other, shop): set follow.primaryName/)
+      await pods.wipe(...ALL)
+      pods.env.HOLDFAST_FOLLOW_PRIMARY_NAME = 'shop'
+    })
 
   test('replication and clients leave a primary that is being deposed, and lose no write', async () => {
     pods.start(...ALL)
