@@ -78,7 +78,11 @@ export class Deployment implements Roster {
     this.introductions = new Introductions(quorum, this)
     this.removal = new Removal(quorum, this)
     replication.wiring.identity = this.introductions
-    replication.wiring.gates.admission.unfounded = () => this.refusal()
+    server.authority.exclusion = () => this.exclusion()
+    replication.wiring.gates.admission.unfounded = () => {
+      const exclusion = this.exclusion()
+      return exclusion && `MASTERDOWN ${exclusion}`
+    }
     metadata.listen('deployment', () => {
       this.readLogged()
       if (this.logged !== null && !server.loading) quorum.after(0, () => this.review())
@@ -168,13 +172,13 @@ export class Deployment implements Roster {
     return this.state === 'unfounded' || this.state === 'outsider'
   }
 
-  /** The error for a request that needs data, or null. */
-  private refusal(): string | null {
+  /** Why this server must not serve data, or null. */
+  private exclusion(): string | null {
     const ofSite = this.quorum.founding.site?.refusal
-    if (ofSite) return `MASTERDOWN ${ofSite}`
-    if (this.mustJoin) return `MASTERDOWN ${NO_RECORD}`
-    if (this.isRemoved) return `MASTERDOWN ${REMOVED}`
-    return this.isUnsure ? `MASTERDOWN ${UNSURE}` : null
+    if (ofSite) return ofSite
+    if (this.mustJoin) return NO_RECORD
+    if (this.isRemoved) return REMOVED
+    return this.isUnsure ? UNSURE : null
   }
 
   get present(): Present {

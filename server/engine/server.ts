@@ -32,6 +32,7 @@ import { Monitors } from '../observability/monitors.ts'
 import type { Graphs, Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
+import { Authority } from './authority.ts'
 import { ClientBuffers } from './buffers/client-buffers.ts'
 import { BusyTime } from './busy-time.ts'
 import { Damage } from './damage.ts'
@@ -152,6 +153,7 @@ export class Server {
   /** Until when a shutdown waits for replicas, wall-clock ms; 0 when none does. */
   waitsUntil = 0
   readonly pauses: Pauses
+  readonly authority: Authority = new Authority(this)
   readonly debug: DebugSwitches = {
     activeExpire: true,
     cronPaused: false,

@@ -276,6 +276,8 @@ export const REPLICATION: Fields = [
     gauge('redis_slave_priority', 'The replica-priority directive.'),
   ),
   ...LAG,
+  field('authority_state', ({ server }) => server.authority.state),
+  field('authority_reason', ({ server }) => server.authority.reason),
 ]
 
 /** Listed among the totals of INFO stats. */

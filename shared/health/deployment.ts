@@ -1,5 +1,6 @@
 /** The verdict on a deployment with sentinels: what its processes report, and what only an observer sees. */
 
+import { authorityOf } from '../replication/authority.ts'
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { hasOwnPrimary } from '../replication/sites.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
@@ -36,6 +37,12 @@ import { ofQuorumWrites } from './sync-set.ts'
 import { ofUpgrade } from './upgrade.ts'
 import { type Problems, problem, stopsWrites, type Verdict, verdictOf } from './verdict.ts'
 import { count, size } from './words.ts'
+
+/** Why sentinels count a primary as down although it answers, by its authority. */
+const NOT_SERVING = new Map([
+  ['unconfirmed', 'has no quorum'],
+  ['fenced', 'must not serve its data'],
+])
 
 const FORGET =
   'A sentinel that is gone for good still counts, until the others get SENTINEL RESET, half a minute apart.'
@@ -132,9 +139,9 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
     yield problem('primary-is-replica', where, facts, { remedy })
   } else if (seeing('s_down') + seeing('disconnected') > 0 && !isBlank(answer)) {
     const who = some(Math.max(seeing('s_down'), seeing('disconnected')))
-    const unled = !['leader', 'pending', undefined].includes(answer.quorum_state)
-    const text = unled ? `has no quorum, so ${who} count it as down` : `answers here, but not to ${who}`
-    yield problem('primary-suspected', where, `The primary ${where} ${text}.`, unled ? { remedy: '' } : {})
+    const cause = NOT_SERVING.get(authorityOf(answer).state)
+    const text = cause ? `${cause}, so ${who} count it as down` : `answers here, but not to ${who}`
+    yield problem('primary-suspected', where, `The primary ${where} ${text}.`, cause ? { remedy: '' } : {})
   }
   if (seeing('failover_in_progress') > 0) yield problem('failover', null, 'A failover is in progress.')
 }

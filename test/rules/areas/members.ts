@@ -20,7 +20,7 @@ export const rules: Rule[] = [
     'an empty server serves nothing',
     'empty servers serve nothing until they are founded (no)',
     /expected '\+OK'/,
-    [DEPLOYMENT, '() => this.refusal()', '() => null'],
+    [DEPLOYMENT, 'if (this.mustJoin) return NO_RECORD', ''],
   ),
   rule(
     'a replica takes no stream that lacks the record',
