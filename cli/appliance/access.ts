@@ -15,7 +15,7 @@ import { type ConfigReader, readConfig } from '../../shared/config/parse.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { configFiles, readEdited } from '../../shared/io/disk/config-files.ts'
-import { listOf, parsed, text } from '../../shared/replication/schema.ts'
+import { parsed, texts } from '../../shared/replication/schema.ts'
 import type { Login } from '../tools/connect/address.ts'
 import type { Node } from './layout.ts'
 
@@ -103,7 +103,7 @@ export class Access {
     const isDefault = (topic: Topic) => keyOf(topic) === 'user default'
     const isEdited = edits.some(isDefault) || new Map(unedited).get('user default')?.includes(NEW_PASSWORDS)
     const changed = isEdited ? undefined : entries.find(isDefault)
-    return parsed<Line>(changed?.value ?? '', listOf(text)) ?? this.defaultRules
+    return parsed(changed?.value ?? '', texts) ?? this.defaultRules
   }
 
   /** That of the servers to each other, if they have a user for it that may do everything. */

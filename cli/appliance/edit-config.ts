@@ -39,10 +39,10 @@ export function markPasswordsEdited(access: Access): void {
 function changeUnedited(
   { sharedState: state, statePath }: Access,
   keys: readonly string[],
-  change: (values: string[]) => string[],
+  change: (values: readonly string[]) => readonly string[],
 ): void {
   if (state === null) return
-  const unedited = state.unedited.map(([key, values]): [string, string[]] => [
+  const unedited = state.unedited.map(([key, values]): [string, readonly string[]] => [
     key,
     keys.includes(key) ? change(values) : values,
   ])

@@ -7,16 +7,17 @@ import { createHmac, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
-import { listOf, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
+import { type Infer, pairsOf, parsed, record, text, texts } from '../../shared/replication/schema.ts'
 import { Mistake } from '../mistake.ts'
 import { PRIVATE, replace } from './edit-config.ts'
 
-interface Saved {
-  readonly salt: string
-  readonly digests: readonly [topic: string, digest: string][]
+const savedFlags = record({
+  salt: text,
+  /** By topic. */
+  digests: pairsOf(text, text),
   /** The topics whose flags came with --force. */
-  readonly forced: readonly string[]
-}
+  forced: texts,
+})
 
 export class LastFlags {
   /** --force has been added to a line that says nothing new, so all of it counts again. */
@@ -34,13 +35,10 @@ export class LastFlags {
    */
   constructor(dataDirectory: string, said: ReadonlyMap<string, unknown>, isForced: boolean, isNew: boolean) {
     this.path = join(dataDirectory, 'flags', 'last.json')
-    const saved: Saved | null =
+    const saved: Infer<typeof savedFlags> | null =
       isNew || !existsSync(this.path)
         ? { salt: randomBytes(16).toString('hex'), digests: [], forced: [] }
-        : parsed<Saved>(
-            readEdited(this.path),
-            record({ salt: text, digests: pairsOf(text), forced: listOf(text) }),
-          )
+        : parsed(readEdited(this.path), savedFlags)
     if (saved === null) throw new Mistake(`${this.path} is damaged; remove it.`)
     const digestOf = (value: unknown) =>
       createHmac('sha256', saved.salt).update(JSON.stringify(value)).digest('hex')

@@ -5,7 +5,7 @@ import { USUAL } from '../../server/shared-config/own-files.ts'
 import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
 import type { SavedState } from '../../server/shared-config/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
-import { listOf, parsed, text } from '../../shared/replication/schema.ts'
+import { parsed, texts } from '../../shared/replication/schema.ts'
 import { Setup } from '../tools/settings/setup.ts'
 import { userWith } from '../tools/settings/user-change.ts'
 import { type Access, type Line, sharedKeyOf } from './access.ts'
@@ -75,6 +75,6 @@ function settingOf(name: string, unedited: string): string {
 }
 
 function storedUser(name: string, value: string, from?: User): User | undefined {
-  const rules = parsed<string[]>(value, listOf(text))
+  const rules = parsed(value, texts)
   return rules === null ? undefined : userWith(name, rules, from)
 }

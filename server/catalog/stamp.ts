@@ -14,7 +14,7 @@ const LAST_MS = 16 ** DIGITS - 1
 export const DROP_MS: number = 30 * 86_400_000
 
 /** What another server may send. It leaves room for later stamps. */
-export const stamp: Schema = matching(/^[0-7][0-9a-f]{23}$/)
+export const stamp: Schema<string> = matching(/^[0-7][0-9a-f]{23}$/)
 
 /**
  * Later than what it replaces, whatever the clock says.

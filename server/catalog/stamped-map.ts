@@ -2,8 +2,9 @@
  * A map of last-writer-wins registers (docs/internals/catalog.md). Maps that have taken the same entries, in
  * any order, are equal.
  */
+
 import { assert } from '../../shared/bytes/assert.ts'
-import { pairsOf, type Schema, text } from '../../shared/replication/schema.ts'
+import { anyOf, type Infer, oneOf, pairsOf, text } from '../../shared/replication/schema.ts'
 
 export interface Topic<Kind extends string = string> {
   readonly kind: Kind
@@ -15,9 +16,9 @@ export interface Stamped extends Topic {
   readonly stamp: string
 }
 
-/** The answer to a digest: true if it is the peer's too, or else the peer's versions. */
-export type Versions = true | [key: string, version: string][]
-export const versions: Schema = value => value === true || pairsOf(text)(value)
+/** The answer to a digest: true if it is the peer's too, or else the peer's version of each key. */
+export const versions = anyOf(pairsOf(text, text), oneOf([true]))
+export type Versions = Infer<typeof versions>
 
 export function keyOf({ kind, name }: Topic): string {
   return `${kind} ${name}`

@@ -89,7 +89,7 @@ export class Introductions implements Identity {
     if (id === undefined) return { error: 'ERR REPLCONF DEPLOYMENT: not an introduction of a replica' }
     peer.deploymentId = id
     peer.memberId = memberId!
-    peer.machine = word(machine) ? machine! : ''
+    peer.machine = word(machine) ? machine : ''
     const { active, standby } = quorum.memberState.site?.record ?? {}
     if (demand === 'site' || (id !== own.id && (id === active?.id || id === standby?.id))) {
       peer.isStandby = demand === 'site' && id === standby?.id && quorum.leader !== null

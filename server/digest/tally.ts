@@ -4,31 +4,47 @@
  * buckets that differ by the next byte, until they hold so few keys that it lists them.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
+import {
+  count,
+  type Infer,
+  id,
+  listOf,
+  orNull,
+  record,
+  text,
+  tuple,
+  where,
+} from '../../shared/replication/schema.ts'
 import { type DifferingKey, LIBRARIES, NAME_MAX } from '../../shared/replication/verification.ts'
 import type { DigestSink, KeyName } from './digest-image.ts'
 import { type Digest, digestText, Hasher, Sum } from './hasher.ts'
 
-/** The keys whose IDs begin with one of these prefixes, which have `depth` bytes. */
-export interface Scope {
-  readonly depth: number
-  readonly prefixes: readonly number[]
-}
-
-export const ALL_KEYS: Scope = { depth: 0, prefixes: [0] }
 export const DEPTH_MAX = 3
 export const PREFIXES_MAX = 16
 const BUCKETS = 256
 const LISTED_MAX = 1024
 
-type Listed = readonly [id: string, digest: string, db: number, name: string]
+/** The keys whose IDs begin with one of these prefixes, which have `depth` bytes. */
+export const scope = record({
+  depth: where(count, depth => depth >= 0 && depth <= DEPTH_MAX),
+  prefixes: where(listOf(count), list => list.length <= PREFIXES_MAX),
+})
+export interface Scope extends Infer<typeof scope> {}
 
-export interface Sums {
-  readonly keys: number
+export const ALL_KEYS: Scope = { depth: 0, prefixes: [0] }
+
+/** A key's ID, digest, database and name. */
+const listed = tuple(id, id, count, text)
+type Listed = Infer<typeof listed>
+
+export const sums = record({
+  keys: count,
   /** 256 for each prefix; '' for an empty one. */
-  readonly buckets: readonly string[]
+  buckets: listOf(id),
   /** Null if the keys are too many. */
-  readonly listed: readonly Listed[] | null
-}
+  listed: orNull(listOf(listed)),
+})
+export interface Sums extends Infer<typeof sums> {}
 
 export class Tally implements DigestSink {
   private readonly scope: Scope

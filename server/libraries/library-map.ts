@@ -3,18 +3,24 @@
  * on a single server. The metadata of the kind `library-stamp` has the stamp and the digest of each last
  * change, so a promoted replica goes on where its primary stopped.
  */
+
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
-import { DIGITS, timeOf } from '../catalog/stamp.ts'
-import { type Stamped, StampedMap, type Topic } from '../catalog/stamped-map.ts'
+import { type Infer, oneOf, orNull, record, text } from '../../shared/replication/schema.ts'
+import { DIGITS, stamp, timeOf } from '../catalog/stamp.ts'
+import { StampedMap, type Topic } from '../catalog/stamped-map.ts'
 import type { Metadata } from '../engine/metadata/metadata.ts'
 import type { Functions } from '../scripting/functions/functions.ts'
 import { digestOf } from '../scripting/functions/library.ts'
 import { ownerOf } from '../scripting/functions/owners.ts'
 
-export interface Entry extends Stamped {
-  readonly kind: 'library'
-  readonly owner: string | null
-}
+export const entry = record({
+  kind: oneOf(['library']),
+  name: text,
+  value: orNull(text),
+  owner: orNull(text),
+  stamp,
+})
+export interface Entry extends Infer<typeof entry> {}
 
 export const STAMPS = 'library-stamp'
 /** Of a library that came from a file or an earlier release. It reaches only shards that lack its name. */

@@ -1,15 +1,13 @@
 /** What the primaries of a cluster ask each other about function libraries. */
-import { listOf, oneOf, orNull, parsed, record, text } from '../../shared/replication/schema.ts'
-import { stamp } from '../catalog/stamp.ts'
+import { assumed, listOf, parsed, text } from '../../shared/replication/schema.ts'
 import { versions } from '../catalog/stamped-map.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { Protocol } from '../peers/peers.ts'
+import { entry } from './library-map.ts'
 
 export type Verb = 'VERSIONS' | 'MERGE'
 
-const entries = listOf(
-  record({ kind: oneOf(['library']), name: text, value: orNull(text), owner: orNull(text), stamp }),
-)
+const entries = listOf(entry)
 
 export const LIBRARIES_PROTOCOL: Protocol<Verb> = {
   prefix: 'LIBRARIES',
@@ -19,7 +17,7 @@ export const LIBRARIES_PROTOCOL: Protocol<Verb> = {
     MERGE: { request: entries, answer: entries },
   },
   encode: JSON.stringify,
-  decode: parsed,
+  decode: (json, schema) => parsed(json, assumed(schema)),
   replyBytes: 64 * 2 ** 20,
   linksMax: 1,
   downFlags: NodeFlag.handshake | NodeFlag.noAddress | NodeFlag.pfail,

@@ -1,5 +1,5 @@
 /** What a sync set needs of the cluster whose shard it is; implemented in server/node/cluster. */
-import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../cluster/core/ownership/shard-schema.ts'
 
 export interface Shard {
   /** Whether the bus has this server in the role that the sync set has given it. */

@@ -19,46 +19,13 @@ import { attempt } from '../../shared/disk/attempt.ts'
 import { faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
-import { deploymentRecord } from '../../shared/replication/deployment.ts'
-import {
-  count,
-  flag,
-  id,
-  oneOf,
-  optional,
-  orNull,
-  parsed,
-  record,
-  word,
-} from '../../shared/replication/schema.ts'
+import { parsed } from '../../shared/replication/schema.ts'
 import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import type { KnownCommit } from '../persistence/aof/checksums.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
-import { Level, type MemberState } from './core/member-state.ts'
-import { epochHistory, mode, syncSet } from './messages.ts'
-import { siteState } from './site-schema.ts'
-
-const STATE = record({
-  format: oneOf([1]),
-  id,
-  set: orNull(syncSet),
-  deployment: optional(deploymentRecord),
-  site: optional(siteState),
-  rival: optional(syncSet),
-  epoch: count,
-  dataEpoch: count,
-  replid: id,
-  dataOffset: count,
-  earlierData: optional(epochHistory),
-  intact: flag,
-  level: oneOf(Object.values(Level)),
-  bootId: word,
-  closedAt: count,
-  directive: mode,
-  configured: mode,
-})
+import { type MemberState, memberState } from './core/member-state.ts'
 
 const FILE_BYTES_MAX = 64 * 1024
 const SUMMED = /^\{"format":"(\w{8})( (\d+)( sealed)?",.*)/s
@@ -126,7 +93,7 @@ export class StateFile {
     if (Number(saves) < this.sumFile.saves) return this.setAside('it lacks its last saves')
     this.saves = Number(saves ?? 0)
     this.hadSums = hasSums !== undefined
-    const state = parsed<MemberState>(line, STATE)
+    const state = parsed(line, memberState)
     const isLater = isRight || (sum === undefined && /^\{"format":[2-9]/.test(line))
     return state ?? (isLater ? this.refusal() : this.setAside('it cannot be parsed'))
   }

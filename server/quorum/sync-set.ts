@@ -1,42 +1,60 @@
 /** The sync set: the servers of which a majority must have a write, and elects the primary. */
-import type { ShardRecord } from '../cluster/core/ownership/shard-record.ts'
-import type { QuorumMode } from '../config/settings.ts'
+import {
+  address,
+  anyString,
+  count,
+  flag,
+  type Infer,
+  id,
+  listOf,
+  oneOf,
+  optional,
+  record,
+  where,
+} from '../../shared/replication/schema.ts'
+import { shardRecord } from '../cluster/core/ownership/shard-schema.ts'
+import { QUORUM_MODES } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
-
-export interface Member extends Address {
-  /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
-  readonly id: string
-}
-
-export interface SyncSet {
-  /** Random, and the same in all versions. */
-  readonly id: string
-  /** The ID of the first generation. An address may pass to a server of another deployment. */
-  readonly origin: string
-  /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
-  readonly generation: number
-  /** The addresses of its first members, and the origin of a rival that it has replaced (`Rivals`). */
-  readonly founders?: readonly string[] | undefined
-  readonly absorbed?: string | undefined
-  /** The epoch and the ID of the leader that made this version. */
-  readonly epoch: number
-  readonly leader: string
-  readonly version: number
-  /** `no`: the set was dissolved, and is kept to tell members that have not heard of it. */
-  readonly mode: QuorumMode
-  /** Its first members are still catching up: it has promised nothing, and elects nobody. */
-  readonly founding: boolean
-  /** See `isProvisional`. An epoch, not a flag: a leader of 0.3 would pass a flag on, and serve. */
-  readonly provisionalIn?: number | undefined
-  /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
-  readonly ending: boolean
-  readonly leaseMs: number
-  readonly members: readonly Member[]
-  readonly shard?: ShardRecord | undefined
-}
 
 /** Further replicas follow without counting. */
 export const MEMBERS_MAX = 9
+
+export const member = record({
+  ...address.fields,
+  /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
+  id,
+})
+export interface Member extends Infer<typeof member> {}
+
+const addressName = where(anyString, name => name.length <= 512)
+
+export const syncSet = record({
+  /** Random, and the same in all versions. */
+  id,
+  /** The ID of the first generation. An address may pass to a server of another deployment. */
+  origin: id,
+  /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
+  generation: count,
+  /** The addresses of its first members, and the origin of a rival that it has replaced (`Rivals`). */
+  founders: optional(where(listOf(addressName), list => list.length <= MEMBERS_MAX)),
+  absorbed: optional(id),
+  /** The epoch and the ID of the leader that made this version. */
+  epoch: count,
+  leader: id,
+  version: count,
+  /** `no`: the set was dissolved, and is kept to tell members that have not heard of it. */
+  mode: oneOf(QUORUM_MODES),
+  /** Its first members are still catching up: it has promised nothing, and elects nobody. */
+  founding: flag,
+  /** See `isProvisional`. An epoch, not a flag: a leader of 0.3 would pass a flag on, and serve. */
+  provisionalIn: optional(count),
+  /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
+  ending: flag,
+  leaseMs: count,
+  members: where(listOf(member), list => list.length > 0 && list.length <= MEMBERS_MAX),
+  shard: optional(shardRecord),
+})
+export interface SyncSet extends Infer<typeof syncSet> {}
 
 /** Whether the set decides who is the primary. */
 export function governs(set: SyncSet | null): set is SyncSet {

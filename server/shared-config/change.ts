@@ -7,14 +7,10 @@ import type { Server } from '../engine/server.ts'
 import type { Fact } from './entry.ts'
 import { userOf, valueOfUser } from './in-force.ts'
 import { keepsOthersOut, lockOut } from './node-login.ts'
+import type { Change } from './protocol.ts'
 import type { SharedState } from './shared-state.ts'
 
 export type Pairs = readonly (readonly [name: string, value: string])[]
-
-export type Change =
-  | { readonly does: 'rules'; readonly name: string; readonly rules: readonly string[] }
-  /** The pairs of `users` have the values of entries. */
-  | { readonly does: 'users' | 'config'; readonly pairs: Pairs }
 
 /**
  * The facts that a change amounts to, or its error; then nothing has changed. Directives are set at once.

@@ -1,6 +1,6 @@
 /** The last change of a user, a directive or a script, in the forms in which it is stored and sent. */
 
-import { listOf, matching, oneOf, record, type Schema, text } from '../../shared/replication/schema.ts'
+import { type Infer, listOf, matching, oneOf, record, text } from '../../shared/replication/schema.ts'
 import { stamp } from '../catalog/stamp.ts'
 import type { Topic as AnyTopic } from '../catalog/stamped-map.ts'
 
@@ -11,16 +11,22 @@ export type SharedKind = (typeof SHARED_KINDS)[number]
 
 export type Topic = AnyTopic<SharedKind>
 
-export interface Fact extends Topic {
+const fact = record({
+  kind: oneOf(SHARED_KINDS),
+  name: text,
   /** A directive as CONFIG GET shows it; a user's rules as JSON, '' if it is deleted; a script's source. */
-  readonly value: string
-}
+  value: text,
+})
+export interface Fact extends Infer<typeof fact> {}
 
-export interface Entry extends Fact {
-  readonly stamp: string
+const entry = record({
+  ...fact.fields,
+  stamp,
   /** A digest of what the configuration files said when they were overruled. */
-  readonly basis: string
-}
+  basis: matching(/^([0-9a-f]{12})?$/),
+})
+export interface Entry extends Infer<typeof entry> {}
+export const entries = listOf(entry)
 
 /** The entry of SCRIPT FLUSH, which ends all scripts with lower stamps. */
 export const FLUSH: Topic = { kind: 'script', name: 'flush' }
@@ -36,13 +42,3 @@ export function parseEntry({ kind, name }: Topic, stored = ''): Entry | null {
   const head = STORED.exec(stored)
   return head && { kind, name, stamp: head[1]!, basis: head[2]!, value: stored.slice(head[0].length) }
 }
-
-export const entries: Schema = listOf(
-  record({
-    kind: oneOf(SHARED_KINDS),
-    name: text,
-    value: text,
-    stamp,
-    basis: matching(/^([0-9a-f]{12})?$/),
-  }),
-)

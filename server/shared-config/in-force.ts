@@ -6,7 +6,7 @@ import { hashOf, type User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER, type Users } from '../../shared/acl/users.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { clientState } from '../../shared/client/client.ts'
-import { listOf, parsed, text } from '../../shared/replication/schema.ts'
+import { parsed, texts } from '../../shared/replication/schema.ts'
 import { DIGITS } from '../catalog/stamp.ts'
 import { SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
@@ -20,7 +20,7 @@ export function valueOfUser(user: User | undefined): string {
 /** Undefined for a deleted user; a text says why the value is no user. */
 export function userOf(users: Users, name: string, value: string): User | undefined | string {
   if (value === '') return name === DEFAULT_USER ? "The 'default' user cannot be removed" : undefined
-  const rules = parsed<string[]>(value, listOf(text))
+  const rules = parsed(value, texts)
   return rules === null ? 'The rules are malformed' : users.fromRules(name, rules)
 }
 

@@ -23,7 +23,7 @@ export class OwnFiles {
   /** What a person last wrote, and then what was last read if that differs. A rewrite keeps these. */
   private readonly lasting = new Map<string, string[]>()
   /** The values that the next start may find without an edit: the lasting ones, then rewritten ones. */
-  private unedited = new Map<string, string[]>()
+  private unedited = new Map<string, readonly string[]>()
   private allChannels = false
 
   constructor(server: Server) {

@@ -3,11 +3,11 @@
  * from the user's entry, which may arrive after the start.
  */
 import type { Users } from '../../shared/acl/users.ts'
-import { listOf, parsed, text } from '../../shared/replication/schema.ts'
+import { parsed, texts } from '../../shared/replication/schema.ts'
 import { userOf, valueOfUser } from './in-force.ts'
 
-function rulesOf(value: string): string[] {
-  return parsed<string[]>(value, listOf(text)) ?? []
+function rulesOf(value: string): readonly string[] {
+  return parsed(value, texts) ?? []
 }
 
 function isPassword(rule: string): boolean {

@@ -1,16 +1,20 @@
 /** What servers ask each other about users and settings, and how the ledger travels between shards. */
+
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { isOneWord } from '../../shared/acl/words.ts'
 import {
+  anyOf,
+  assumed,
   count,
   flag,
-  listOf,
+  type Infer,
   oneOf,
   pairsOf,
   parsed,
   record,
-  type Schema,
   text,
+  texts,
+  where,
 } from '../../shared/replication/schema.ts'
 import type { Codec } from '../catalog/anti-entropy.ts'
 import { stamp } from '../catalog/stamp.ts'
@@ -18,7 +22,6 @@ import { keyOf, type Versions, versions } from '../catalog/stamped-map.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import { isShared } from '../config/shared-directives.ts'
 import type { Peers, Protocol } from '../peers/peers.ts'
-import type { Change } from './change.ts'
 import { type Entry, entries, FLUSH } from './entry.ts'
 import type { SharedState } from './shared-state.ts'
 
@@ -27,29 +30,31 @@ export type Verb = 'CHANGE' | 'MERGE' | 'INDEX' | 'COMPARE' | 'ELSEWHERE'
 /** A link is closed when it has been silent or unused for so long beyond `quorum-timeout`. */
 export const SILENCE_MS = 5000
 
-const RULES = record({ does: oneOf(['rules']), name: text, rules: listOf(text) })
-const PAIRS = record({ does: oneOf(['users', 'config']), pairs: pairsOf(text) })
+/** What ACL or CONFIG SET asks for. The pairs of `users` have the values of entries. */
+const change = anyOf(
+  record({ does: oneOf(['rules']), name: text, rules: texts }),
+  record({ does: oneOf(['users', 'config']), pairs: pairsOf(text, text) }),
+)
+export type Change = Infer<typeof change>
 
 /** Another server may ask only for what is shared. */
-const CHANGE: Schema = value => {
-  if (!RULES(value) && !PAIRS(value)) return false
-  const change = value as Change
-  const names = change.does === 'rules' ? [change.name] : change.pairs.map(([name]) => name)
-  return names.every(change.does === 'config' ? isShared : name => isOneWord(name) && name !== NODE_USER)
+function mayBeAsked(asked: Change): boolean {
+  const names = asked.does === 'rules' ? [asked.name] : asked.pairs.map(([name]) => name)
+  return names.every(asked.does === 'config' ? isShared : name => isOneWord(name) && name !== NODE_USER)
 }
 
 export const SHARED_PROTOCOL: Protocol<Verb> = {
   prefix: 'SHARED',
   verbs: {
-    CHANGE: { request: CHANGE, answer: count },
+    CHANGE: { request: where(change, mayBeAsked), answer: count },
     /** False if some entry is overruled. Release 0.3.0 always answers true, and takes false for true. */
     MERGE: { request: entries, answer: flag },
     INDEX: { request: text, answer: versions },
-    COMPARE: { request: pairsOf(text), answer: listOf(text) },
+    COMPARE: { request: pairsOf(text, text), answer: texts },
     ELSEWHERE: { request: text, answer: flag },
   },
   encode: JSON.stringify,
-  decode: parsed,
+  decode: (json, schema) => parsed(json, assumed(schema)),
   replyBytes: 64 * 2 ** 20,
   linksMax: 1,
   // A primary that is back keeps the flag `fail` for a while, and its passwords must not wait for that.

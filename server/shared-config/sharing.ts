@@ -23,11 +23,11 @@ import type { Local } from '../peers/local.ts'
 import { isRefusal, type Peers, UNKNOWN_VERB } from '../peers/peers.ts'
 import type { Script } from '../scripting/script-cache.ts'
 import type { Scripting } from '../scripting/scripting.ts'
-import { type Change, type Pairs, resolve, valueIn } from './change.ts'
+import { type Pairs, resolve, valueIn } from './change.ts'
 import { type Entry, type Fact, FLUSH } from './entry.ts'
 import { enforceUsers, valueOfUser } from './in-force.ts'
 import { admitsAsNode, lockOut, provideNodeUser, withoutFormerSecret } from './node-login.ts'
-import { codecOf, type Verb } from './protocol.ts'
+import { type Change, codecOf, type Verb } from './protocol.ts'
 import { SharedState } from './shared-state.ts'
 
 const COMPARE_MS = 1000

@@ -2,35 +2,45 @@
  * What a server must know before it has loaded its data, or without any: the shared users and directives,
  * and what its own files said, which tells an edit from a mere restart.
  */
+
 import { plainText } from '../../shared/config/edited-text.ts'
 import { type Around, BeyondRepair, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import { listOf, pairsOf, parsed, record, text } from '../../shared/replication/schema.ts'
+import {
+  assumed,
+  type Infer,
+  optional,
+  pairsOf,
+  parsed,
+  record,
+  text,
+  texts,
+} from '../../shared/replication/schema.ts'
 import type { Server } from '../engine/server.ts'
 import { CheckedFile } from '../persistence/files/checked-file.ts'
-import { type Entry, entries } from './entry.ts'
+import { entries } from './entry.ts'
 
-export interface SavedState {
-  readonly entries: readonly Entry[]
+const savedState = record({
+  entries,
   /** See `OwnFiles`. */
-  readonly edits: readonly Entry[]
-  readonly unedited: readonly [key: string, values: string[]][]
+  edits: entries,
+  /** By the key of their topic. */
+  unedited: pairsOf(text, texts),
   /** `acl-pubsub-default` when the files' users were last read. */
-  readonly allChannels?: boolean
+  allChannels: optional(assumed<boolean>()),
   /** The entries are from before a full sync, which may have undone them. */
-  readonly superseded?: boolean
+  superseded: optional(assumed<boolean>()),
   /** See `ReplacedSecret`. */
-  readonly replacedSecret?: string | undefined
-}
+  replacedSecret: optional(assumed<string>()),
+})
+export interface SavedState extends Infer<typeof savedState> {}
 
 /** Among a user's unedited values: the passwords in the files count as edited, whatever they are. */
 export const NEW_PASSWORDS = '(new passwords)'
 
-const STATE = record({ entries, edits: entries, unedited: pairsOf(listOf(text)) })
-
 /** Null if it is damaged. */
 export function parseState(content: string): SavedState | null {
-  return parsed<SavedState>(plainText(content), STATE)
+  return parsed(plainText(content), savedState)
 }
 
 /** The space before the brace is lost, and the stamp void, if another program passes the JSON on. */

@@ -4,21 +4,16 @@
  * login is refused asks with SITE RECORD, because the passwords may have changed while it was away.
  */
 
-import {
-  DEPLOYMENT_ID,
-  type DeploymentMember,
-  deploymentRecord,
-} from '../../shared/replication/deployment.ts'
-import * as schema from '../../shared/replication/schema.ts'
-import { SITE_ROLES, type SiteRecord, siteRecord } from '../../shared/replication/sites.ts'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import { parsed } from '../../shared/replication/schema.ts'
+import type { SiteRecord } from '../../shared/replication/sites.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { flawOf } from '../deployment/changes.ts'
 import { type Address, nameOf } from '../peers/address.ts'
 import { LinkPool, NO_ANSWER, PeerLink } from '../peers/links.ts'
-import { bid, rank } from '../quorum/site-schema.ts'
 import { sameAddress } from '../quorum/sync-set.ts'
 import type { Wiring } from '../replication/wiring.ts'
-import type { Greeting } from './core/facts.ts'
+import { type Greeting, greeting as greetingSchema } from './core/facts.ts'
 
 const EVERY_MS = 1000
 /** A server counts as up for this long after its greeting. */
@@ -26,31 +21,6 @@ export const HEARD_MS = 3000
 const HEARD_MAX = 256
 export const GREETING_BYTES_MAX: number = 512 * 1024
 const LIMITS = { replyBytes: GREETING_BYTES_MAX, lineBytes: GREETING_BYTES_MAX, requests: 4 }
-
-const { count, flag, id, matching, oneOf, optional, orNull, port, record } = schema
-const GREETING = record({
-  deployment: matching(DEPLOYMENT_ID),
-  from: record({ id, host: matching(/^[\w.:%-]{0,255}$/), port }),
-  role: orNull(oneOf(SITE_ROLES)),
-  record: orNull(siteRecord),
-  bid: optional(bid),
-  members: optional(deploymentRecord),
-  isLoading: flag,
-  isSure: flag,
-  rank,
-  offset: count,
-  isLinkUp: flag,
-  claimsTurn: optional(flag),
-  lead: optional(
-    record({
-      generation: count,
-      epoch: count,
-      replid: id,
-      lag: record({ ms: count, bytes: count }),
-      preparedKeys: optional(count),
-    }),
-  ),
-})
 
 /** What the core takes for granted, beyond the form. */
 function isCoherent({ bid, deployment, members, record }: Greeting): boolean {
@@ -152,7 +122,7 @@ export class Greetings {
   /** Returns why it is refused, or null. The host that a request comes from may be a gateway's. */
   hear(text: string, dialled = ''): string | null {
     const { last, wiring } = this
-    const told = schema.parsed<Greeting>(text, GREETING)
+    const told = parsed(text, greetingSchema)
     const isPrintable = !/[^ -~]/.test(text.includes('\\u') ? JSON.stringify(told) : text)
     if (told === null || !isPrintable || !isCoherent(told)) return 'not a greeting of a server'
     if (this.own.declines(told)) return 'it has data of its own, and a standby must be empty'

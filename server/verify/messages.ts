@@ -4,93 +4,74 @@
  */
 
 import {
+  anyOf,
   count,
   flag,
+  type Infer,
   id,
   listOf,
   matching,
+  oneOf,
   orNull,
   parsed,
   record,
   type Schema,
-  text,
   word,
 } from '../../shared/replication/schema.ts'
-import { DEPTH_MAX, PREFIXES_MAX, type Scope, type Sums } from '../digest/tally.ts'
+import { scope, sums } from '../digest/tally.ts'
+
+const line: Schema<string> = matching(/^[ -~]{0,1024}$/)
 
 /** Tally the data as it is at this record. */
-export interface TallyOrder {
-  readonly does: 'tally'
-  readonly check: string
-  readonly round: number
-  readonly version: number
-  readonly scope: Scope
+const tallyOrder = record({
+  does: oneOf(['tally']),
+  check: word,
+  round: count,
+  version: count,
+  scope,
   /** The primary's time, ms since 1970. */
-  readonly now: number
+  now: count,
   /** By an operator. */
-  readonly isAsked: boolean
+  isAsked: flag,
   /** It runs at the pace of a save, and routine saves wait for it. */
-  readonly isUrgent: boolean
-}
+  isUrgent: flag,
+})
+export interface TallyOrder extends Infer<typeof tallyOrder> {}
 
 /** What a member is told of its data. */
-export interface Difference {
+const difference = record({
   /** It has no names of keys, so anybody may read it. */
-  readonly detail: string
+  detail: line,
   /** Those names, as `keyText`. */
-  readonly keys: readonly string[]
-}
+  keys: listOf(line),
+})
+export interface Difference extends Infer<typeof difference> {}
 
 /** Ends the tallies of a check. A member without a verdict keeps its last one. */
-export interface EndOrder {
-  readonly does: 'end'
-  readonly check: string
-  readonly verdicts: readonly { readonly runId: string; readonly difference: Difference | null }[]
-}
+const endOrder = record({
+  does: oneOf(['end']),
+  check: word,
+  verdicts: listOf(record({ runId: id, difference: orNull(difference) })),
+})
+export interface EndOrder extends Infer<typeof endOrder> {}
 
-interface RepairOrder {
-  readonly does: 'repair'
-  readonly check: string
-  readonly runId: string
-}
+const repairOrder = record({ does: oneOf(['repair']), check: word, runId: id })
 
-export type Order = TallyOrder | EndOrder | RepairOrder
+const order = anyOf(tallyOrder, endOrder, repairOrder)
+export type Order = Infer<typeof order>
 
 /** With neither sums nor a refusal, the tally has begun. */
-export interface Report {
-  readonly check: string
-  readonly round: number
-  readonly runId: string
-  readonly sums: Sums | null
-  readonly refusal: string | null
-}
-
-/** The only refusal that is worth another round. */
-export const OTHER_SNAPSHOT = 'it is busy with a save, a rewrite or a sync'
-
-const line: Schema = matching(/^[ -~]{0,1024}$/)
-const scope: Schema = record({
-  depth: value => count(value) && (value as number) >= 0 && (value as number) <= DEPTH_MAX,
-  prefixes: value => listOf(count)(value) && (value as unknown[]).length <= PREFIXES_MAX,
-})
-const difference: Schema = record({ detail: line, keys: listOf(line) })
-const ORDERS: ReadonlyMap<unknown, Schema> = new Map([
-  ['tally', record({ round: count, version: count, scope, now: count, isAsked: flag, isUrgent: flag })],
-  ['end', record({ verdicts: listOf(record({ runId: id, difference: orNull(difference) })) })],
-  ['repair', record({ runId: id })],
-])
-const order: Schema = value =>
-  record({ check: word })(value) && ORDERS.get((value as Order).does)?.(value) === true
-
-const listed: Schema = row => Array.isArray(row) && [id, id, count, text].every((fits, at) => fits(row[at]))
-const sums: Schema = record({ keys: count, buckets: listOf(id), listed: orNull(listOf(listed)) })
-const report: Schema = record({
+const report = record({
   check: word,
   round: count,
   runId: id,
   sums: orNull(sums),
   refusal: orNull(line),
 })
+export interface Report extends Infer<typeof report> {}
+
+/** The only refusal that is worth another round. */
+export const OTHER_SNAPSHOT = 'it is busy with a save, a rewrite or a sync'
 
 export function readOrder(json: string): Order | null {
   return parsed(json, order)

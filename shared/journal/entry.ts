@@ -1,6 +1,19 @@
 /** An entry of the journal, as files, peers, the API and the webhook have it (docs/events.md). */
+
 import { printable } from '../bytes/printable.ts'
-import { count, listOf, matching, oneOf, optional, record, type Schema } from '../replication/schema.ts'
+import {
+  anyString,
+  assumed,
+  count,
+  type Infer,
+  listOf,
+  matching,
+  oneOf,
+  optional,
+  record,
+  type Schema,
+  where,
+} from '../replication/schema.ts'
 
 export const KINDS = [
   'failover',
@@ -19,50 +32,54 @@ const TEXT_MAX = 600
 /** The last words of a member's removal, by which other processes know it. */
 export const WAS_REMOVED = 'was removed'
 
-export interface Actor {
-  readonly user: string
-  readonly address: string
+const line: Schema<string> = where(anyString, value => value.length <= TEXT_MAX && printable(value) === value)
+
+const actor = record({
+  user: line,
+  address: line,
   /** From CLIENT SETNAME; '' without one. */
-  readonly name: string
-}
+  name: line,
+})
+export interface Actor extends Infer<typeof actor> {}
 
-interface ConditionChange {
-  readonly code: string
+const conditionChange = record({
+  code: line,
   /** That of a process, the name of a host, or '' for the whole deployment. */
-  readonly address: string
-  readonly state: 'began' | 'ended'
+  address: line,
+  state: assumed<'began' | 'ended'>(line),
   /** See `Occurrence`. */
-  readonly processes?: readonly string[] | undefined
-  readonly shard?: string | undefined
+  processes: optional(listOf(line)),
+  shard: optional(line),
   /** The codes of what its witness saw beneath it when it began. */
-  readonly effects?: readonly string[] | undefined
-}
+  effects: optional(listOf(line)),
+})
 
-export interface JournalEntry {
-  readonly id: string
+export const journalEntry = record({
+  id: matching(/^[\w-]{1,64}$/),
   /** ISO 8601, by the clock of `node`. */
-  readonly at: string
+  at: matching(/^\d{4}-\d\d-\d\dT[\d:.]{12}Z$/),
   /** Greater than that of every entry that `node` knew, whatever the clocks say. */
-  readonly order: number
+  order: count,
   /** A later release may have further kinds. */
-  readonly kind: (typeof KINDS)[number]
+  kind: assumed<(typeof KINDS)[number]>(matching(/^[a-z-]{1,32}$/)),
   /** Entries of one topic repeat or continue each other, and share their limits. */
-  readonly topic: string
-  readonly severity: 'info' | 'warning' | 'critical'
+  topic: line,
+  severity: assumed<'info' | 'warning' | 'critical'>(matching(/^[a-z]{1,16}$/)),
   /** The process that has recorded it. */
-  readonly node: string
+  node: line,
   /** Whole sentences. */
-  readonly text: string
-  readonly by?: Actor | undefined
+  text: line,
+  by: optional(actor),
   /** A command for a shell, without a target. */
-  readonly undo?: string | undefined
-  readonly condition?: ConditionChange
+  undo: optional(matching(/^holdfast [\w:. -]{1,200}$/)),
+  condition: optional(conditionChange),
   /** The name of the job that it is a step of, or that it sums up. */
-  readonly job?: string | undefined
+  job: optional(line),
   /** How many events it stands for, if more than one. It describes the last. */
-  readonly count?: number | undefined
-  readonly webhook?: 'delivered' | 'abandoned' | undefined
-}
+  count: optional(count),
+  webhook: optional(oneOf(['delivered', 'abandoned'])),
+})
+export interface JournalEntry extends Infer<typeof journalEntry> {}
 
 /** What its witness says of an event. Witnesses that give the same `id` make one entry. */
 export type Draft = Omit<JournalEntry, 'id' | 'at' | 'order' | 'node' | 'webhook'> & { readonly id?: string }
@@ -72,38 +89,6 @@ export function tidy(text: string, most: number = TEXT_MAX): string {
   const shown = printable(text.slice(0, most + 1))
   return (shown.length > most ? `${shown.slice(0, most - 3)}...` : shown).toWellFormed()
 }
-
-const line: Schema = value =>
-  typeof value === 'string' && value.length <= TEXT_MAX && printable(value) === value
-
-const lines: Schema = optional(listOf(line))
-const actor: Schema = record({ user: line, address: line, name: line })
-
-export const journalEntry: Schema = record({
-  id: matching(/^[\w-]{1,64}$/),
-  at: matching(/^\d{4}-\d\d-\d\dT[\d:.]{12}Z$/),
-  order: count,
-  kind: matching(/^[a-z-]{1,32}$/),
-  topic: line,
-  severity: matching(/^[a-z]{1,16}$/),
-  node: line,
-  text: line,
-  by: optional(actor),
-  undo: optional(matching(/^holdfast [\w:. -]{1,200}$/)),
-  condition: optional(
-    record({
-      code: line,
-      address: line,
-      state: line,
-      processes: lines,
-      shard: optional(line),
-      effects: lines,
-    }),
-  ),
-  job: optional(line),
-  count: optional(count),
-  webhook: optional(oneOf(['delivered', 'abandoned'])),
-})
 
 /** The names are quoted, so that they cannot pass for our own words. */
 export function actorText({ user, address, name }: Actor): string {

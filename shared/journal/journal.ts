@@ -2,7 +2,7 @@
  * One copy of the journal: a bounded set of entries (docs/internals/journal.md). What it keeps depends on the
  * entries and not on their order of arrival, so copies that exchange what they lack become equal.
  */
-import { listOf, optional, parsed, record, type Schema, word } from '../replication/schema.ts'
+import { assumed, type Infer, listOf, optional, parsed, record, word } from '../replication/schema.ts'
 import { type JournalEntry, journalEntry, KINDS } from './entry.ts'
 import { fingerprint } from './fingerprint.ts'
 import { fromStored, toStored } from './stored-form.ts'
@@ -18,19 +18,13 @@ interface Held {
 }
 
 /** Either side of an exchange. A request has a digest, or else entries and the fingerprints that it wants. */
-interface Message {
-  readonly deployment: string
-  readonly digest?: string
-  readonly prints?: readonly string[]
-  readonly entries?: readonly unknown[]
-}
-
-const message: Schema = record({
+const message = record({
   deployment: word,
   digest: optional(word),
   prints: optional(listOf(word)),
-  entries: optional(Array.isArray),
+  entries: optional(assumed<readonly unknown[]>(Array.isArray)),
 })
+type Message = Infer<typeof message>
 
 function byOrder(a: JournalEntry, b: JournalEntry): number {
   return a.order - b.order || (a.id < b.id ? -1 : 1)
@@ -67,7 +61,7 @@ export class Journal {
   /** Passes over what is no entry. */
   merge(values: readonly unknown[]): void {
     const taken: JournalEntry[] = []
-    for (const entry of (values.filter(journalEntry) as JournalEntry[]).map(fromStored)) {
+    for (const entry of values.filter(journalEntry).map(fromStored)) {
       const json = JSON.stringify(toStored(entry))
       const [ours, theirs] = [this.held.get(entry.id), { entry, print: fingerprint(json) }]
       // An entry that could not take the webhook's mark would be sent for ever.
@@ -140,7 +134,7 @@ export class Journal {
   }
 
   private read(text: string): Message | null {
-    const body = parsed<Message>(text, message)
+    const body = parsed(text, message)
     return body?.deployment === this.deployment() ? body : null
   }
 }

@@ -6,8 +6,10 @@
 import { membersOf } from './deployment.ts'
 import {
   address,
+  assumed,
   count,
   flag,
+  type Infer,
   listOf,
   matching,
   oneOf,
@@ -28,121 +30,95 @@ const PROXY_LOGINS = ['current', 'old', 'refused'] as const
 export type ProxyLogin = (typeof PROXY_LOGINS)[number]
 
 /** The last argument of a report, as JSON, for a sentinel that `takesDetails`. */
-export interface ProxyDetails {
+const proxyDetails = record({
   /** Each start of the process has another. */
-  readonly runId: string
-  readonly clients: number
-  /** The most clients that its own `maxclients` and its limit on open files allow. */
-  readonly capacity: number
-  readonly version?: string | undefined
-  readonly machine?: string | undefined
-  readonly zone?: string | undefined
-  /** For applications. */
-  readonly url?: string | undefined
-  /** What it finds wrong with its certificates: the code of a condition, a space, and the detail. */
-  readonly certificate?: string | undefined
-}
-
-const details = record({
   runId: word,
   clients: count,
+  /** The most clients that its own `maxclients` and its limit on open files allow. */
   capacity: count,
   version: optional(word),
   machine: optional(word),
   zone: optional(word),
+  /** For applications. */
   url: optional(word),
+  /** What it finds wrong with its certificates: the code of a condition, a space, and the detail. */
   certificate: optional(matching(/^[ -~]{1,200}$/)),
 })
+export interface ProxyDetails extends Infer<typeof proxyDetails> {}
 
-export const readProxyDetails: (json: string) => ProxyDetails | null = readerOf(details)
+export const readProxyDetails: (json: string) => ProxyDetails | null = readerOf(proxyDetails)
 
 /** The argument of PROXY SHARDS. */
-export interface ShardProxy extends ProxyDetails {
-  readonly host: string
-  readonly port: number
-  readonly state: ProxyReport
+const shardProxy = record({
+  ...proxyDetails.fields,
+  host: word,
+  port,
+  state: oneOf(PROXY_REPORTS),
   /** It has `logins-from`. */
-  readonly borrowsLogin: boolean
-  readonly isDrained: boolean
-}
+  borrowsLogin: flag,
+  isDrained: flag,
+})
+export interface ShardProxy extends Infer<typeof shardProxy> {}
 
 /** A row of PROXY LIST. */
-export interface HeardProxy extends ShardProxy {
+const heardProxy = record({
+  ...shardProxy.fields,
   /** It is connected, and still asks. */
-  readonly isWatching: boolean
+  isWatching: flag,
   /** Of its last word. */
-  readonly ageMs: number
-  readonly login: ProxyLogin
-}
-
-const placed = record({ host: word, port, state: oneOf(PROXY_REPORTS), borrowsLogin: flag, isDrained: flag })
-const heard = record({ isWatching: flag, ageMs: count, login: oneOf(PROXY_LOGINS) })
+  ageMs: count,
+  login: oneOf(PROXY_LOGINS),
+})
+export interface HeardProxy extends Infer<typeof heardProxy> {}
 
 export function readShardProxy(json: string): ShardProxy | null {
-  return parsed(json, value => details(value) && placed(value))
+  return parsed(json, shardProxy)
 }
 
 export function readHeardProxy(json: string): HeardProxy | null {
-  return parsed(json, value => details(value) && placed(value) && heard(value))
+  return parsed(json, heardProxy)
 }
 
 /** The other site of a pair. */
-export interface Partner {
+const partner = record({
   /** Its `deployment-id`. */
-  readonly id: string
-  readonly sentinels: readonly { readonly host: string; readonly port: number }[]
-}
+  id: word,
+  sentinels: listOf(address),
+})
+export interface Partner extends Infer<typeof partner> {}
 
 /** From the latest record of the sites that the sentinel has seen. */
-export interface SiteBriefing {
-  readonly id: string
-  readonly epoch: number
-  readonly origin: string
+const siteBriefing = record({
+  id: word,
+  epoch: count,
+  origin: word,
   /** The primary is one of its own site. */
-  readonly isActive: boolean
+  isActive: flag,
   /** None after SITE DETACH. */
-  readonly partner?: Partner | undefined
+  partner: optional(partner),
   /** Why no primary takes this site's clients: it is detached, or that waits for word from the other site. */
-  readonly halt?: 'detached' | 'waiting' | undefined
-}
+  halt: optional(assumed<'detached' | 'waiting'>(word)),
+})
+export interface SiteBriefing extends Infer<typeof siteBriefing> {}
 
 /** The reply, as JSON. */
-export interface Briefing {
-  /** The sentinel's own. */
-  readonly id: string
-  /** Those of its record; 0 without one. */
-  readonly generation: number
-  readonly version: number
-  /** False if the primary that it names may not have the deployment's data. */
-  readonly vouches: boolean
-  /** The record says so of this proxy. */
-  readonly drained: boolean
-  /** All that it counts, at their present addresses. An unknown ID is ''. */
-  readonly sentinels: readonly { readonly host: string; readonly port: number; readonly id: string }[]
-  readonly site?: SiteBriefing | undefined
-  /** Release 0.5.0 refuses a report that has them. */
-  readonly takesDetails?: boolean
-}
-
 const briefing = record({
+  /** The sentinel's own. */
   id: word,
+  /** Those of its record; 0 without one. */
   generation: count,
   version: count,
+  /** False if the primary that it names may not have the deployment's data. */
   vouches: flag,
+  /** The record says so of this proxy. */
   drained: flag,
-  takesDetails: optional(flag),
+  /** All that it counts, at their present addresses. An unknown ID is ''. */
   sentinels: listOf(record({ host: word, port, id: word })),
-  site: optional(
-    record({
-      id: word,
-      epoch: count,
-      origin: word,
-      isActive: flag,
-      partner: optional(record({ id: word, sentinels: listOf(address) })),
-      halt: optional(word),
-    }),
-  ),
+  site: optional(siteBriefing),
+  /** Release 0.5.0 refuses a report that has them. */
+  takesDetails: optional(flag),
 })
+export interface Briefing extends Infer<typeof briefing> {}
 
 /** The other site for the deployment `id`, if the record pairs it with one. */
 export function partnerOf({ active, standby }: SiteRecord, id: string): Partner | undefined {

@@ -4,35 +4,51 @@
  * know.
  */
 
-import type { Schema } from './schema.ts'
-import { count, flag, id, listOf, matching, optional, port, readerOf, record, word } from './schema.ts'
+import {
+  assumed,
+  count,
+  flag,
+  type Infer,
+  id,
+  listOf,
+  matching,
+  optional,
+  port,
+  readerOf,
+  record,
+  word,
+} from './schema.ts'
 
-export interface DeploymentMember {
+export const DEPLOYMENT_ID: RegExp = /^[\w.-]{1,64}$/
+
+const deploymentMember = record({
   /** A later release may have further kinds and roles. A server with an unknown role is a learner. */
-  readonly kind: 'server' | 'sentinel' | 'proxy'
-  readonly host: string
-  readonly port: number
+  kind: assumed<'server' | 'sentinel' | 'proxy'>(word),
+  host: matching(/^[\w.:%-]{1,255}$/),
+  port,
   /** Of a server. A learner gets the data, but neither confirms writes nor becomes the primary. */
-  readonly role?: 'voter' | 'learner' | undefined
+  role: optional(assumed<'voter' | 'learner'>(word)),
   /** A server's member ID, which a wiped disk does not have; a sentinel's own ID. */
-  readonly id?: string | undefined
+  id: optional(id),
   /** What it fails together with; by default the machine that it announces, or else its host. */
-  readonly machine?: string | undefined
+  machine: optional(word),
   /** Of a server, as its primary last heard it. */
-  readonly announcedMachine?: string | undefined
+  announcedMachine: optional(word),
   /** It is about to be stopped. It still votes, but clients are kept away from it. */
-  readonly drained?: boolean | undefined
-}
+  drained: optional(flag),
+})
+export interface DeploymentMember extends Infer<typeof deploymentMember> {}
 
-export interface DeploymentRecord {
+export const deploymentRecord = record({
   /** `deployment-id`. */
-  readonly id: string
+  id: matching(DEPLOYMENT_ID),
   /** Rises with each founding. */
-  readonly generation: number
+  generation: count,
   /** Rises by one with each change. */
-  readonly version: number
-  readonly members: readonly DeploymentMember[]
-}
+  version: count,
+  members: listOf(deploymentMember),
+})
+export interface DeploymentRecord extends Infer<typeof deploymentRecord> {}
 
 /**
  * INFO's `deployment_state`, of a server with a `deployment-id`.
@@ -43,26 +59,6 @@ export interface DeploymentRecord {
  * - `confirmed`: it is the primary, and its record is confirmed like a write.
  */
 export type DeploymentState = 'unfounded' | 'outsider' | 'unrecorded' | 'recorded' | 'confirmed'
-
-export const DEPLOYMENT_ID: RegExp = /^[\w.-]{1,64}$/
-
-export const deploymentRecord: Schema = record({
-  id: matching(DEPLOYMENT_ID),
-  generation: count,
-  version: count,
-  members: listOf(
-    record({
-      kind: word,
-      host: matching(/^[\w.:%-]{1,255}$/),
-      port,
-      role: optional(word),
-      id: optional(id),
-      machine: optional(word),
-      announcedMachine: optional(word),
-      drained: optional(flag),
-    }),
-  ),
-})
 
 /** From INFO's `deployment_record`, for example. Null if the text is no record. */
 export const readRecord: (text: string | undefined) => DeploymentRecord | null = readerOf(deploymentRecord)

@@ -4,40 +4,42 @@
  */
 
 import { DEPLOYMENT_ID, type DeploymentRecord, deploymentRecord } from './deployment.ts'
-import type { Schema } from './schema.ts'
-import { count, id, matching, oneOf, optional, orNull, readerOf, record } from './schema.ts'
+import { count, type Infer, id, matching, oneOf, optional, orNull, readerOf, record } from './schema.ts'
 
 /** What the first sync set of a site epoch is made from. Its members are the voters of the site. */
-interface Charter {
+const charter = record({
   /** The ID and the origin of that set. */
-  readonly origin: string
-  readonly generation: number
-  readonly mode: 'optional' | 'receipt' | 'fsync'
-  readonly leaseMs: number
+  origin: id,
+  generation: count,
+  mode: oneOf(['optional', 'receipt', 'fsync']),
+  leaseMs: count,
   /** What the resume tokens of proxies call that set. A switch keeps the name, because it loses nothing. */
-  readonly ticket: string
-}
+  ticket: id,
+})
 
-export interface SiteRecord {
+export const siteRecord = record({
   /** Random, and the same in all versions. */
-  readonly id: string
+  id,
   /** Rises with each switch and each forced promotion. */
-  readonly epoch: number
+  epoch: count,
   /** Rises with each change. */
-  readonly version: number
-  readonly charter: Charter
-  readonly active: DeploymentRecord
+  version: count,
+  charter,
+  active: deploymentRecord,
   /** Null after SITE DETACH. */
-  readonly standby: DeploymentRecord | null
+  standby: orNull(deploymentRecord),
   /** The active site has stopped for a switch, and the standby goes on with this charter. */
-  readonly seal?: Charter | undefined
+  seal: optional(charter),
   /** The latest forced promotion: its epoch, its site, and the histories that its log shared then. */
-  readonly forced?: { readonly epoch: number; readonly site: string; readonly branches: string } | undefined
+  forced: optional(
+    record({ epoch: count, site: matching(DEPLOYMENT_ID), branches: matching(/^[0-9a-f:,]{0,1024}$/) }),
+  ),
   /** The last epoch of a forced promotion in which most voters of the other site have been back. */
-  readonly metIn?: number | undefined
+  metIn: optional(count),
   /** How many standbys have joined after a detach. */
-  readonly pairings?: number | undefined
-}
+  pairings: optional(count),
+})
+export interface SiteRecord extends Infer<typeof siteRecord> {}
 
 /**
  * INFO's `site_role`.
@@ -55,29 +57,6 @@ export type SiteRole = (typeof SITE_ROLES)[number]
 export function hasOwnPrimary(role: string | null | undefined): boolean {
   return !role || role === 'active' || role === 'sealed'
 }
-
-const charter = record({
-  origin: id,
-  generation: count,
-  mode: oneOf(['optional', 'receipt', 'fsync']),
-  leaseMs: count,
-  ticket: id,
-})
-
-export const siteRecord: Schema = record({
-  id,
-  epoch: count,
-  version: count,
-  charter,
-  active: deploymentRecord,
-  standby: orNull(deploymentRecord),
-  seal: optional(charter),
-  forced: optional(
-    record({ epoch: count, site: matching(DEPLOYMENT_ID), branches: matching(/^[0-9a-f:,]{0,1024}$/) }),
-  ),
-  metIn: optional(count),
-  pairings: optional(count),
-})
 
 /** From INFO's `site_record`, for example. Null if the text is no record. */
 export const readSiteRecord: (text: string | undefined) => SiteRecord | null = readerOf(siteRecord)

@@ -3,17 +3,14 @@
  * learns again where a dead member was. This goes in a second badge, in the place of the record, where
  * release 0.5.0 passes over it in silence. Release 0.6.0 reads each entry up to the machine, before the zone.
  */
-import { listOf, optional, parsed, text, word } from '../../../shared/replication/schema.ts'
+import { listOf, optional, parsed, text, tuple, word } from '../../../shared/replication/schema.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'
 
 /** By `Instance.name`. */
 export type Machines = ReadonlyMap<string, { readonly machine: string; readonly zone: string }>
 
-type Entry = [name: string, machine: string, zone?: string]
-
-const entries = listOf(
-  each => Array.isArray(each) && text(each[0]) && word(each[1]) && optional(word)(each[2]),
-)
+/** Each has a name, a machine and perhaps a zone. */
+const entries = listOf(tuple(text, word, optional(word)))
 
 function othersOf({ replicas, sentinels }: Master): Instance[] {
   return [...replicas.values(), ...sentinels.values()]
@@ -28,7 +25,7 @@ export function formatMachines({ environment, myid }: SentinelState, master: Mas
 }
 
 export function parseMachines(json: string): Machines {
-  const told = json.startsWith('[') ? parsed<Entry[]>(json, entries) : null
+  const told = json.startsWith('[') ? parsed(json, entries) : null
   return new Map(told?.map(([name, machine, zone = '']) => [name, { machine, zone }]))
 }
 

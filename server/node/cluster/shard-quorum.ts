@@ -14,13 +14,8 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import { whereIs } from '../../cluster/core/advice.ts'
 import { headStartMs } from '../../cluster/core/election.ts'
 import { primaryOfShard } from '../../cluster/core/ownership/registers.ts'
-import {
-  isSameRecord,
-  keptSlots,
-  recordOf,
-  type ShardRecord,
-  succeed,
-} from '../../cluster/core/ownership/shard-record.ts'
+import { isSameRecord, keptSlots, recordOf, succeed } from '../../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Leader } from '../../quorum/core/leader.ts'

@@ -11,7 +11,7 @@
  *
  * This wraps the core, and does nothing for a set that is founded from a record.
  */
-import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { nameOf } from '../../peers/address.ts'
 import type { Adapter } from '../core/context.ts'
 import type { Action, Event, Link, Standing } from '../core/events.ts'

@@ -1,7 +1,7 @@
 /** What goes into the core, and what comes out. */
 
 import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
-import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import type { QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, Request } from '../messages.ts'

@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
-import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
 import {

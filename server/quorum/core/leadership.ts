@@ -1,5 +1,5 @@
 /** How this server becomes the leader, by an election or with a new sync set, and how it stops being one. */
-import type { ShardRecord } from '../../cluster/core/ownership/shard-record.ts'
+import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import type { Address } from '../../peers/address.ts'
 import { governs, ledBy, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'

@@ -1,57 +1,72 @@
 /** What a member remembers across restarts. */
 
-import type { DeploymentRecord } from '../../../shared/replication/deployment.ts'
-import type { QuorumMode } from '../../config/settings.ts'
-import type { SyncSet } from '../sync-set.ts'
-import type { SiteState } from './site-state.ts'
+import { deploymentRecord } from '../../../shared/replication/deployment.ts'
+import {
+  count,
+  flag,
+  type Infer,
+  id,
+  listOf,
+  oneOf,
+  optional,
+  orNull,
+  record,
+  word,
+} from '../../../shared/replication/schema.ts'
+import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
+import { syncSet } from '../sync-set.ts'
+import { siteState } from './site-state.ts'
 
 /** Where a write is before this server confirms it: in memory, written to the file, or synced there. */
 export const Level = { memory: 0, written: 1, synced: 2 } as const
 export type Level = (typeof Level)[keyof typeof Level]
 
 /** One leader's time: its epoch, and its stream. */
-export interface Term {
-  readonly epoch: number
-  readonly replid: string
+export const term = record({
+  epoch: count,
+  replid: id,
   /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
-  readonly from: number
-}
+  from: count,
+})
+export interface Term extends Infer<typeof term> {}
 
 /** An epoch's first entry. 0.3 has noted a later offset for a member that joined late, and no ID. */
-export interface EpochStart {
-  readonly epoch: number
-  readonly offset: number
-  readonly replid?: string
-}
+export const epochStart = record({
+  epoch: count,
+  offset: count,
+  replid: optional(id),
+})
+export interface EpochStart extends Infer<typeof epochStart> {}
 
-export interface MemberState {
-  readonly format: 1
-  readonly id: string
-  readonly set: SyncSet | null
+export const memberState = record({
+  format: oneOf([1]),
+  id,
+  set: orNull(syncSet),
   /** A copy of the record, which names this server by its ID. */
-  readonly deployment?: DeploymentRecord | undefined
-  readonly site?: SiteState | undefined
+  deployment: optional(deploymentRecord),
+  site: optional(siteState),
   /** An earlier set of the same deployment, which stops ours until an operator decides (`Rivals`). */
-  readonly rival?: SyncSet | undefined
+  rival: optional(syncSet),
   /** The latest epoch that it has promised. */
-  readonly epoch: number
+  epoch: count,
   /** The latest epoch whose first entry its data has, its replication ID, and an offset that it had. */
-  readonly dataEpoch: number
-  readonly replid: string
-  readonly dataOffset: number
+  dataEpoch: count,
+  replid: id,
+  dataOffset: count,
   /** Where the epochs that it has heard of begin, oldest first: after a crash the data may end in any. */
-  readonly earlierData?: readonly EpochStart[] | undefined
+  earlierData: optional(listOf(epochStart)),
   /** It has everything that it ever confirmed. */
-  readonly intact: boolean
+  intact: flag,
   /** All of that has at least this level. */
-  readonly level: Level
-  readonly bootId: string
+  level: oneOf(Object.values(Level)),
+  bootId: word,
   /** The offset of the data at an orderly shutdown, or -1. */
-  readonly closedAt: number
+  closedAt: count,
   /** The value of `quorum-writes`, and what the configuration had at the start: an edit there counts. */
-  readonly directive: QuorumMode
-  readonly configured: QuorumMode
-}
+  directive: oneOf(QUORUM_MODES),
+  configured: oneOf(QUORUM_MODES),
+})
+export interface MemberState extends Infer<typeof memberState> {}
 
 /** The fields of a server that has promised and confirmed nothing. */
 export const BLANK = {

@@ -1,31 +1,46 @@
 /** What a server remembers of two sites. It is saved in one piece with the sync set that it permits. */
-import type { SiteRecord, SiteRole } from '../../../shared/replication/sites.ts'
-import type { Member } from '../sync-set.ts'
+import {
+  anyString,
+  assumed,
+  count,
+  type Infer,
+  id,
+  listOf,
+  oneOf,
+  optional,
+  record,
+  type Schema,
+} from '../../../shared/replication/schema.ts'
+import { SITE_ROLES, type SiteRole, siteRecord } from '../../../shared/replication/sites.ts'
+import { member } from '../sync-set.ts'
 
 /** A log's site epoch, and how far it has come in that. Offsets compare only among logs of one rank. */
 export type Rank = readonly [epoch: number, generation: number, dataEpoch: number]
+export const rank: Schema<Rank> = assumed(record({ 0: count, 1: count, 2: count }))
 
 /** An attempt of a site to become the active one. */
-export interface Bid {
+export const bid = record({
   /** What the first leader logs. */
-  readonly record: SiteRecord
-  readonly members: readonly Member[]
+  record: siteRecord,
+  members: listOf(member),
   /** That leader's data must have at least this. */
-  readonly rank: Rank
-}
+  rank,
+})
+export interface Bid extends Infer<typeof bid> {}
 
-export interface SiteState {
-  readonly role: Exclude<SiteRole, 'sealed'>
+export const siteState = record({
+  role: assumed<Exclude<SiteRole, 'sealed'>>(oneOf(SITE_ROLES)),
   /** The latest that is known to be committed. */
-  readonly record: SiteRecord
+  record: siteRecord,
   /** Of a candidate. */
-  readonly bid?: Bid | undefined
+  bid: optional(bid),
   /** Of the data when this server last left a sync set, and the origins of the last sets that it has left. */
-  readonly rank: Rank
-  readonly left: readonly string[]
+  rank,
+  left: listOf(id),
   /** The file with what only this server had, percent-encoded: '' for nothing, undefined until known. */
-  readonly lost?: string | undefined
-}
+  lost: optional(anyString),
+})
+export interface SiteState extends Infer<typeof siteState> {}
 
 /** Whether its site has no sync set at present. */
 export function isPassive(site: SiteState | undefined): boolean {

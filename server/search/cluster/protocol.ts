@@ -1,16 +1,22 @@
 /** What the nodes of a cluster ask each other about search. */
 
 import {
+  anyOf,
+  assumed,
   count,
   flag,
+  type Infer,
   listOf,
   oneOf,
+  optional,
   orNull,
   pairsOf,
   parsed,
   record,
   type Schema,
   text,
+  texts,
+  where,
   word,
 } from '../../../shared/replication/schema.ts'
 import { stamp } from '../../catalog/stamp.ts'
@@ -18,110 +24,90 @@ import { versions } from '../../catalog/stamped-map.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Protocol } from '../../peers/peers.ts'
 import type { Row } from '../aggregate/value.ts'
-import { SEARCH_KINDS, type SearchKind } from '../stored.ts'
+import { SEARCH_KINDS } from '../stored.ts'
 
 export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'FLUSHED' | 'CHANGE' | 'OFFSET'
 
 /** The key patterns of each of the caller's selectors, as ACL rules; null for all keys. */
-export type KeyRules = readonly string[] | null
+const keyRules = orNull(texts)
+export type KeyRules = Infer<typeof keyRules>
+
+/** A command and its arguments. */
+const words = where(texts, list => list.length >= 2)
 
 /** ASK: one shard's part of a query. Slots are ranges, as in `server/cluster/slot-ranges.ts`, or ''. */
-export interface Ask {
+const ask = record({
   /** The client's request, with the index's name in place of an alias. */
-  readonly words: readonly string[]
-  readonly dialect: number
+  words,
+  dialect: count,
   /** A digest of the index's FT.CREATE. */
-  readonly origin: string
-  readonly keys: KeyRules
+  origin: word,
+  keys: keyRules,
   /** Slots of which no document has been counted yet, and those of which another node has listed some. */
-  readonly fresh: string
-  readonly begun: string
+  fresh: text,
+  begun: text,
   /** No document can have come from another node, so rows may be reduced to groups. */
-  readonly isFirst: boolean
-}
+  isFirst: flag,
+})
+export interface Ask extends Infer<typeof ask> {}
 
 /** The slots for which a part is complete. */
-export interface Claims {
+const claims = record({
   /** The node has owned them from its start to its end, and no key has moved. */
-  readonly settled: string
+  settled: text,
   /** Keys may have come meanwhile, but none has left. */
-  readonly arriving: string
-  /** Keys may have left for that node. */
-  readonly leaving: readonly (readonly [slot: number, node: string])[]
-}
+  arriving: text,
+  /** Slots of which keys may have left, each with the node that has got them. */
+  leaving: pairsOf(count, word),
+})
+export interface Claims extends Infer<typeof claims> {}
 
 /** A result with the key of its document; null if it stands for many. */
 export type Item = readonly [key: string | null, row: Row]
 
-export interface Part {
+const part = record({
   /** Null: all slots that were asked for are settled. */
-  readonly claims: Claims | null
+  claims: orNull(claims),
   /** The number of matches, except those in `keys`. */
-  readonly total: number
+  total: count,
   /** The matches that another node may have too. */
-  readonly keys: string[]
-  readonly items: Item[]
+  keys: assumed<string[]>(texts),
+  items: assumed<Item[]>(pairsOf(orNull(text), Array.isArray)),
   /** Of FT.PROFILE, as JSON. */
-  readonly profiles?: readonly string[]
-}
+  profiles: optional(texts),
+})
+export interface Part extends Infer<typeof part> {}
 
 /** The answer to ASK and MORE. Each has some of the part's keys and items. */
-export interface Page extends Part {
-  readonly hasMore: boolean
-  readonly warnings?: readonly string[]
-}
+const page = record({ ...part.fields, hasMore: flag, warnings: optional(texts) })
+export interface Page extends Infer<typeof page> {}
 
 /** The last change of an index, an alias, a synonym or a dictionary's word. */
-export interface Change {
-  readonly kind: SearchKind
-  readonly name: string
+const change = record({
+  kind: oneOf(SEARCH_KINDS),
+  name: text,
   /** As in the metadata; null if it was dropped. */
-  readonly value: string | null
+  value: orNull(text),
   /** Zeros for a definition that was made outside the cluster. */
-  readonly stamp: string
-}
-
-export interface Purge {
-  readonly index: string
-  readonly keys: KeyRules
-}
-
-const keyRules = orNull(listOf(text))
-const changes = listOf(record({ kind: oneOf(SEARCH_KINDS), name: text, value: orNull(text), stamp }))
-const words: Schema = value => listOf(text)(value) && (value as string[]).length >= 2
-const optionalTexts: Schema = value => value === undefined || listOf(text)(value)
-
-const page = record({
-  claims: orNull(record({ settled: text, arriving: text, leaving: pairsOf(word, count) })),
-  total: count,
-  keys: listOf(text),
-  items: pairsOf(Array.isArray, orNull(text)),
-  hasMore: flag,
-  profiles: optionalTexts,
-  warnings: optionalTexts,
+  stamp,
 })
+export interface Change extends Infer<typeof change> {}
+
+const purge = record({ index: text, keys: keyRules })
+export interface Purge extends Infer<typeof purge> {}
+
+const changes = listOf(change)
 
 const verbs: Protocol<Verb>['verbs'] = {
-  ASK: {
-    request: record({
-      words,
-      dialect: count,
-      origin: word,
-      keys: keyRules,
-      fresh: text,
-      begun: text,
-      isFirst: flag,
-    }),
-    answer: page,
-  },
+  ASK: { request: ask, answer: page },
   MORE: { request: flag, answer: page },
   VERSIONS: { request: word, answer: versions },
   /** The answer has the later changes that overrule some of them. */
   MERGE: { request: changes, answer: changes },
-  PURGE: { request: record({ index: text, keys: keyRules }), answer: flag },
+  PURGE: { request: purge, answer: flag },
   FLUSHED: { request: flag, answer: flag },
   /** A replica passes on a command, and then asks for the offset of the log. */
-  CHANGE: { request: words, answer: value => flag(value) || count(value) },
+  CHANGE: { request: words, answer: anyOf(flag, count) },
   OFFSET: { request: flag, answer: count },
 }
 
@@ -142,7 +128,7 @@ function revived(_: string, value: unknown): unknown {
 }
 
 export function decode<Body>(json: string, schema: Schema): Body | null {
-  return parsed(json, schema, json.includes(`{"${ODD}":`) ? revived : undefined)
+  return parsed(json, assumed<Body>(schema), json.includes(`{"${ODD}":`) ? revived : undefined)
 }
 
 export const SEARCH_PROTOCOL: Protocol<Verb> = {

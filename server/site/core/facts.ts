@@ -1,53 +1,74 @@
 /** What goes into the decisions about sites, what comes out, and the plain conclusions from it. */
 
 import {
+  DEPLOYMENT_ID,
   type DeploymentMember,
   type DeploymentRecord,
+  deploymentRecord,
   isLater,
 } from '../../../shared/replication/deployment.ts'
-import { jsonOf } from '../../../shared/replication/schema.ts'
-import { compareEpochs, type SiteRecord, supersedes } from '../../../shared/replication/sites.ts'
+import {
+  assumed,
+  count,
+  flag,
+  type Infer,
+  id,
+  jsonOf,
+  matching,
+  oneOf,
+  optional,
+  orNull,
+  port,
+  record,
+} from '../../../shared/replication/schema.ts'
+import {
+  compareEpochs,
+  SITE_ROLES,
+  type SiteRecord,
+  siteRecord,
+  supersedes,
+} from '../../../shared/replication/sites.ts'
 import type { Branch } from '../../log/ancestry.ts'
 import type { Address } from '../../peers/address.ts'
-import type { Bid, Rank, SiteState } from '../../quorum/core/site-state.ts'
+import { bid, type Rank, rank, type SiteState } from '../../quorum/core/site-state.ts'
 import { type Member, type SyncSet, sameAddress } from '../../quorum/sync-set.ts'
 
-export interface Lag {
-  readonly ms: number
-  readonly bytes: number
-}
+const lag = record({ ms: count, bytes: count })
+export interface Lag extends Infer<typeof lag> {}
+
+const lead = record({
+  generation: count,
+  epoch: count,
+  replid: id,
+  lag,
+  /** While it writes a snapshot for the standby. */
+  preparedKeys: optional(count),
+})
+type Lead = Infer<typeof lead>
 
 /** What each server tells the others of both sites, as a request and as its answer. */
-export interface Greeting {
-  readonly deployment: string
-  readonly from: Member
-  readonly role: SiteState['role'] | null
-  readonly record: SiteRecord | null
-  readonly bid?: Bid | undefined
+export const greeting = record({
+  deployment: matching(DEPLOYMENT_ID),
+  from: record({ id, host: matching(/^[\w.:%-]{0,255}$/), port }),
+  role: orNull(assumed<SiteState['role']>(oneOf(SITE_ROLES))),
+  record: orNull(siteRecord),
+  bid: optional(bid),
   /** See `unknownMembers`. */
-  readonly members?: DeploymentRecord | undefined
+  members: optional(deploymentRecord),
   /** While it loads, or refuses our login, only the record and the bid count. */
-  readonly isLoading: boolean
+  isLoading: flag,
   /** See `Facts`. */
-  readonly isSure: boolean
-  readonly rank: Rank
+  isSure: flag,
+  rank,
   /** The end of its log; of the primary, the commit offset. */
-  readonly offset: number
-  readonly isLinkUp: boolean
+  offset: count,
+  isLinkUp: flag,
   /** See `SyncTurn`. */
-  readonly claimsTurn?: boolean | undefined
+  claimsTurn: optional(flag),
   /** Only of the active site's primary. */
-  readonly lead?: Lead | undefined
-}
-
-interface Lead {
-  readonly generation: number
-  readonly epoch: number
-  readonly replid: string
-  readonly lag: Lag
-  /** While it writes a snapshot for the standby. */
-  readonly preparedKeys?: number | undefined
-}
+  lead: optional(lead),
+})
+export interface Greeting extends Infer<typeof greeting> {}
 
 export interface Facts {
   /** `deployment-id`, and that deployment's record; on a primary only once that is confirmed. */

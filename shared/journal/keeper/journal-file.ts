@@ -7,7 +7,7 @@ import { attempt, failureOf } from '../../disk/attempt.ts'
 import { inOrder, replaceFileLater, type Step, writeAll } from '../../disk/background-file.ts'
 import type { Done, OpenFile, OpenMode, Result } from '../../ports/files.ts'
 import { FileError } from '../../ports/files.ts'
-import { parsed } from '../../replication/schema.ts'
+import { assumed, parsed } from '../../replication/schema.ts'
 import type { JournalEntry } from '../entry.ts'
 import { fingerprint } from '../fingerprint.ts'
 import type { Journal } from '../journal.ts'
@@ -55,7 +55,7 @@ export class JournalFile {
       .split('\n')
       .filter(Boolean)
     const sound = lines.filter(line => line.startsWith(`${fingerprint(line.slice(17))} `))
-    journal.merge(sound.map(line => parsed(line.slice(17), Boolean)))
+    journal.merge(sound.map(line => parsed(line.slice(17), assumed(Boolean))))
     const damaged = lines.length - sound.length
     if (damaged > 0) log.warning(`Journal: left out ${damaged} damaged of ${lines.length} lines in ${path}.`)
     this.existed = bytes !== null || isUnreadable

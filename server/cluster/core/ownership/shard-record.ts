@@ -6,27 +6,9 @@ import { formatRanges, parseRanges } from '../../slot-ranges.ts'
 import { assignSlot, closeOpenSlots, makePrimary, releaseSlots, setShard, slotsOf } from '../members.ts'
 import type { ClusterState, Member } from '../state.ts'
 import { lead } from './leaders.ts'
+import type { ShardRecord, SlotsByNode } from './shard-schema.ts'
 import { recallEntries } from './slot-commit.ts'
 import { greatest } from './slots.ts'
-
-/** Slots are ranges as text, `0-99 200-200`; nodes are their IDs. */
-type SlotsByNode = readonly { readonly node: string; readonly slots: string }[]
-
-export interface ShardRecord {
-  /** Of the shard, and of the leader. */
-  readonly id: string
-  readonly node: string
-  /** In decimal digits. */
-  readonly configEpoch: string
-  readonly slots: string
-  /** Open slots by their other end. */
-  readonly migrating: SlotsByNode
-  readonly importing: SlotsByNode
-  /** Empty; an earlier release needs it. */
-  readonly imported: SlotsByNode
-  /** The slot register, where that decides. */
-  readonly entries?: string | undefined
-}
 
 export function recordOf(state: ClusterState): ShardRecord {
   const { myself, topology } = state
