@@ -2,7 +2,7 @@
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
-import type { Identity } from './hub.ts'
+import type { ClientOrigin } from './hub.ts'
 import type { Common } from './shard.ts'
 
 /** The connection of one client. */
@@ -29,7 +29,7 @@ export interface Backend {
   readonly connected: number
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
-  accept(client: Accepted, identity: Identity): void
+  accept(client: Accepted, origin: ClientOrigin): void
   /** Tells the deployment at once if the proxy's state has changed. */
   reportChange(): void
   /** Ten times a second; every tenth `isReview`. */

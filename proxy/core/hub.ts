@@ -9,7 +9,8 @@ import type { ProxyPorts } from './ports.ts'
 import type { CloseReason, Stats } from './stats.ts'
 import type { Trunks } from './trunks.ts'
 
-export type Identity = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
+/** Where a client connects from, and what its TLS certificate says. The servers are told this. */
+export type ClientOrigin = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
 
 export interface Hub<Session> {
   /** That of its shard in a cluster. */
@@ -60,7 +61,7 @@ export interface Relay {
 export function endClient(
   proxy: Pick<Hub<never>, 'ports' | 'stats' | 'warn'>,
   client: Transport,
-  { addr }: Identity,
+  { addr }: ClientOrigin,
   { error, reason, trouble }: Ending,
 ): void {
   if (error !== undefined)

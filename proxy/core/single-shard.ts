@@ -3,7 +3,7 @@ import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Backend, Host } from './backend.ts'
 import { FirstLogin } from './first-login.ts'
-import type { Identity } from './hub.ts'
+import type { ClientOrigin } from './hub.ts'
 import type { Sentinels } from './sentinels.ts'
 import { Session } from './session.ts'
 import { Shard } from './shard.ts'
@@ -68,8 +68,8 @@ export class SingleShard implements Backend {
     return this.shard.trunks.areUnknown
   }
 
-  accept(client: Accepted, identity: Identity): void {
-    const session = new Session(this.shard, client, identity)
+  accept(client: Accepted, origin: ClientOrigin): void {
+    const session = new Session(this.shard, client, origin)
     this.shard.sessions.add(session)
     client.open(session)
     if (this.host.isDraining) session.drain()

@@ -3,7 +3,9 @@ import { copyBytes } from '../../../shared/bytes/copy.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Notable } from '../notable.ts'
 
-/** In place of a slot: it is meant for the shard to which it was sent. */
+/**
+ * Stands in place of a slot for a call that is meant for the shard it was sent to, whatever slots that has.
+ */
 export const THIS_SHARD = -2
 
 const ERROR = 45
@@ -13,30 +15,33 @@ export function isErrorReply(reply: Uint8Array): boolean {
 }
 
 export class Call {
-  /** Or `ANY_SLOT`, or `THIS_SHARD`. */
+  /** A slot number, `ANY_SLOT` or `THIS_SHARD`. */
   slot: number
-  /** No request of its client runs at another shard at the same time. */
+  /** While this call is in flight, its client has no call in flight at another shard. */
   isOrdered = true
-  /** Its reply goes to the client as it is. */
-  isShown = false
+  /** Its reply goes to the client unchanged. Otherwise it is for the proxy itself, usually for a task. */
+  isForwarded = false
   isAnswered = false
-  /** Those of its reply that are kept. */
+  /** The parts of its reply that have arrived and have not been passed on; null if none was ever buffered. */
   pieces: Uint8Array[] | null = null
-  /** Set if it has not run, and has to be routed anew. */
+  /** The request, if its leg has handed it back to be routed again. */
   withdrawn: Args | null = null
-  /** The shard that a server has then named with ASK, or ''. */
+  /** The ID of the shard that an ASK redirect has named for the next attempt, or ''. */
   askAt = ''
-  /** Set if it only changes the connection, which the next connection can begin with instead. */
+  /**
+   * Set if the call only changes the state of the connection. If its shard is down, the leg applies the
+   * change to its next connection instead of waiting for the reply.
+   */
   change: Notable | null = null
-  /** It is given up when its shard has been absent for so long. */
-  patienceMs: number = Number.POSITIVE_INFINITY
+  /** The call is given up once its shard has been unavailable for this long. */
+  skipAfterMs: number = Number.POSITIVE_INFINITY
   onAnswer: (() => void) | null = null
 
   constructor(slot: number = THIS_SHARD) {
     this.slot = slot
   }
 
-  /** Only until a part of its reply has been passed on. */
+  /** Whether the reply is an error. This is valid only until a part of the reply has been passed on. */
   get hasFailed(): boolean {
     return this.pieces?.[0]?.[0] === ERROR
   }
@@ -47,7 +52,8 @@ export class Call {
   }
 
   keep(buf: Uint8Array, from: number, to: number): void {
-    // From Node's pool: memory of its own for each small reply would double the cost of a pipeline.
+    // The copy comes from Node's buffer pool. An allocation for each small reply would double the cost of a
+    // pipeline.
     const piece = Buffer.allocUnsafe(to - from)
     copyBytes(buf, from, piece, 0, piece.length)
     if (this.pieces === null) this.pieces = [piece]

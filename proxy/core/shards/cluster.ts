@@ -1,19 +1,22 @@
-/** The shards of a cluster behind one address (docs/internals/shards.md). Each client has a dispatcher. */
+/**
+ * The proxy's backend for a cluster (docs/internals/shards.md). It keeps the slot map up to date from the
+ * nodes' views, and gives each client a `Dispatcher`.
+ */
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Accepted } from '../../../shared/ports/network.ts'
 import type { ShardProxy } from '../../../shared/replication/briefing.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { type Address, addressesOf } from '../../config/directives.ts'
 import type { Backend, Host } from '../backend.ts'
-import type { Identity } from '../hub.ts'
+import type { ClientOrigin } from '../hub.ts'
 import { Membership } from '../membership.ts'
 import { Dispatcher } from './dispatcher.ts'
-import { Gatherings } from './gatherings.ts'
+import { GatherLimiter } from './gather-limiter.ts'
 import type { Shards } from './legs.ts'
+import { NodePoller } from './node-poller.ts'
 import { Routes } from './routes.ts'
 import { Scripts } from './scripts.ts'
 import { type ClusterShard, SlotMap } from './slot-map.ts'
-import { Watches } from './watches.ts'
 
 const NOT_FORMED = 'the nodes have no slots; "holdfast cluster create" forms a cluster'
 const FULL_COVERAGE =
@@ -22,7 +25,7 @@ const FULL_COVERAGE =
 export class Cluster implements Backend, Shards {
   readonly host: Host
   readonly map: SlotMap
-  readonly gatherings: Gatherings
+  readonly gatherLimiter: GatherLimiter
   readonly routes: Routes = new Routes()
   readonly scripts: Scripts = new Scripts()
   readonly sessions: Set<Dispatcher> = new Set()
@@ -33,26 +36,26 @@ export class Cluster implements Backend, Shards {
   connected = 0
   private readonly seeds: readonly Address[]
   private readonly membership: Membership
-  private readonly watches: Watches
+  private readonly poller: NodePoller
   private lastId: number
   private turn = 0
   private isUpdateDue = false
-  /** All nodes of its host are, by their last word. */
+  /** Whether all nodes on the proxy's own host were drained when they last reported. Then so is the proxy. */
   private isDrained = false
-  /** It has once been logged in to the primaries of all shards that were up. */
+  /** Whether the proxy has at some time been logged in to the primaries of all shards that were up. */
   private hasReached = false
 
   constructor(store: ConfigStore, host: Host) {
     const membership = new Membership(store, store.text('deployment-id'))
     this.host = host
     this.map = new SlotMap(host)
-    this.gatherings = new Gatherings(host.budget)
+    this.gatherLimiter = new GatherLimiter(host.budget)
     this.seeds = addressesOf(store, 'shards')
     this.spansShards = store.bool('cross-shard-writes')
     this.ordersConnection = store.text('pipeline-order') === 'connection'
     this.membership = membership
     this.lastId = Number.parseInt(host.ports.random.hex(11), 16)
-    this.watches = new Watches(host.ports, {
+    this.poller = new NodePoller(host.ports, {
       routes: this.routes,
       now: () => host.now(),
       details: laddr =>
@@ -86,25 +89,25 @@ export class Cluster implements Backend, Shards {
   }
 
   get unreadiness(): string | null {
-    const { problem } = this.watches
+    const { problem } = this.poller
     if (this.isDrained) return 'drained'
-    if (this.view === null && this.watches.sightings().length > 0) return NOT_FORMED
+    if (this.view === null && this.poller.reports().length > 0) return NOT_FORMED
     if (!this.isKnown) return problem || 'no node has named the shards'
     if (!this.hasReached) return 'it has not logged in to the primaries of the shards yet; see its log'
     return this.map.owners.every(({ isLost }) => isLost) ? 'the shards are out of reach' : null
   }
 
-  /** For a request that any shard can answer. */
+  /** Picks a shard in turn, a healthy one if possible, for a request that any shard can answer. */
   anyShard(): ClusterShard {
     const { owners } = this.map
     const answering = owners.filter(({ isConfirmed }) => isConfirmed)
-    const well = answering.filter(({ isWell }) => isWell)
-    const choice = well.length > 0 ? well : answering.length > 0 ? answering : owners
+    const healthy = answering.filter(({ isHealthy }) => isHealthy)
+    const choice = healthy.length > 0 ? healthy : answering.length > 0 ? answering : owners
     return choice[this.turn++ % choice.length]!
   }
 
-  accept(client: Accepted, identity: Identity): void {
-    const dispatcher = new Dispatcher(this, client, identity, ++this.lastId, () => {
+  accept(client: Accepted, origin: ClientOrigin): void {
+    const dispatcher = new Dispatcher(this, client, origin, ++this.lastId, () => {
       this.sessions.delete(dispatcher)
     })
     this.sessions.add(dispatcher)
@@ -113,25 +116,28 @@ export class Cluster implements Backend, Shards {
   }
 
   reportChange(): void {
-    this.watches.askAll()
+    this.poller.askAll()
   }
 
   tick(now: number, holdMs: number, isReview: boolean): void {
-    const { map, watches } = this
-    // All the nodes of `shards` may have been replaced since it was written.
-    if (this.view === null) watches.follow([...this.seeds, ...(this.host.ports.logins().nodes ?? [])])
-    watches.tick(!this.isKnown || map.owners.some(({ parked }) => parked.size > 0))
+    const { map, poller } = this
+    // Every node in the directive `shards` may have been replaced since it was written, so until one answers
+    // we also try the nodes that `logins-from` lists.
+    if (this.view === null) poller.follow([...this.seeds, ...(this.host.ports.logins().nodes ?? [])])
+    poller.tick(!this.isKnown || map.owners.some(({ parked }) => parked.size > 0))
     for (const shard of map.shards.values()) {
       if (!shard.isDown || this.connected === 0) shard.upAt = now
       shard.noteService(now)
       if (isReview) shard.review(now, holdMs, shard.isLost || this.connected === 0)
       else shard.tick(now, holdMs)
     }
-    this.gatherings.tick(isReview)
+    this.gatherLimiter.tick(isReview)
     if (isReview) for (const dispatcher of this.sessions) dispatcher.review(holdMs)
   }
 
-  /** All nodes tell of a change within a moment. */
+  /**
+   * All nodes report a change at about the same time, so the map is rebuilt once for all reports of a round.
+   */
   private updateSoon(): void {
     if (!this.isUpdateDue) this.host.ports.timers.soon(() => this.update())
     this.isUpdateDue = true
@@ -140,21 +146,21 @@ export class Cluster implements Backend, Shards {
   private update(): void {
     const { map } = this
     const { version } = map
-    const all = this.watches.sightings()
-    const sightings = map.select(all)
+    const all = this.poller.reports()
+    const reports = map.select(all)
     const { host } = this.membership.ownAddress('')
     const neighbours = all.filter(({ view }) => host !== '' && view.hosts.includes(host))
     if (neighbours.length > 0) this.isDrained = neighbours.every(({ view }) => view.isDrained)
     this.isUpdateDue = false
-    this.connected = new Set(sightings.map(({ view }) => view.id)).size
-    if (sightings.length === 0) return
-    const gone = map.update(sightings)
-    if (sightings[0]!.view.requiresFullCoverage && !this.view?.requiresFullCoverage)
+    this.connected = new Set(reports.map(({ view }) => view.id)).size
+    if (reports.length === 0) return
+    const gone = map.update(reports)
+    if (reports[0]!.view.requiresFullCoverage && !this.view?.requiresFullCoverage)
       this.host.warn(FULL_COVERAGE)
-    this.view = sightings[0]!.view
+    this.view = reports[0]!.view
     const up = map.owners.filter(({ isConfirmed, isDown }) => isConfirmed || !isDown)
     this.hasReached ||= up.length > 0 && up.every(({ isConfirmed }) => isConfirmed)
-    this.watches.follow([...this.seeds, ...map.addresses])
+    this.poller.follow([...this.seeds, ...map.addresses])
     for (const dispatcher of this.sessions) dispatcher.remap(map.version !== version)
     for (const { trunks } of gone) trunks.close()
   }

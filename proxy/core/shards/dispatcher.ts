@@ -1,79 +1,84 @@
 /**
- * One client's connection before shards: reads its requests as far as they can be routed, sends its replies,
- * and ends it when one of its legs ends.
+ * One client's connection to a proxy in front of a cluster. It feeds requests to the `Router`, writes the
+ * replies, enforces the limits on memory and time, and closes the client when one of its legs fails.
  */
 import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
-import { type Ending, endClient, type Identity } from '../hub.ts'
+import { type ClientOrigin, type Ending, endClient } from '../hub.ts'
 import { INVALIDATE_ALL } from '../session.ts'
 import type { CloseReason } from '../stats.ts'
+import { Backpressure } from './backpressure.ts'
 import { type Call, THIS_SHARD } from './call.ts'
-import type { Conversation } from './errand.ts'
-import { HELD_MAX } from './gathered.ts'
 import { Input } from './input.ts'
 import type { Leg, LegEvents } from './leg.ts'
 import { Legs, type Shards } from './legs.ts'
 import { Output, PUSH } from './output.ts'
+import { Router } from './router.ts'
 import { requestMax, tooLarge } from './sizes.ts'
-import { Traffic } from './traffic.ts'
-import { Valve } from './valve.ts'
+import type { ClientContext } from './task.ts'
+import { HELD_MAX } from './task-replies.ts'
 
-const HOARDS = 'its replies cannot be passed on as they arrive, and do not fit into client-buffer-budget'
+const BUFFERS_TOO_MUCH =
+  'its replies cannot be passed on as they arrive, and do not fit into client-buffer-budget'
 const BROKEN = 'a shard has refused its part of a large reply that had already begun'
-const STRANGER_BYTES_MAX = 1 << 20
-/** The longest pause between tries. */
-const REST_MAX_MS = 64
+/** The limit on the unprocessed input of a client that has not logged in. */
+const UNAUTHENTICATED_BYTES_MAX = 1 << 20
+/** The longest pause before a retry. */
+const BACKOFF_MAX_MS = 64
 
-export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEvents {
+export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEvents {
   readonly shards: Shards
   readonly state: ClientState
   readonly legs: Legs
   readonly input: Input = new Input()
   readonly output: Output
-  readonly flow: Valve
+  readonly flow: Backpressure
   caching: Args | null = null
-  private readonly traffic: Traffic
+  private readonly router: Router
   private readonly client: Accepted
-  private readonly identity: Identity
+  private readonly origin: ClientOrigin
   private readonly onClose: () => void
-  /** Set when no more requests are read. */
+  /** Why the connection is ending. Once this is set, no further input is accepted. */
   private ending: CloseReason | null = null
   private isClosed = false
   private isFlushDue = false
-  /** The redirects since a request was last taken, the last in this second, and for how long they go on. */
+  /** The number of redirects since a new request was last taken. */
   private redirects = 0
+  /** The latest redirect of the current second, or ''. */
   private redirect = ''
+  /** For how many seconds the client has only been redirected, or the proxy has known no shards. */
   private stuckS = 0
-  private isResting = false
+  private isBackingOff = false
   private idleS = 0
+  /** For how many seconds the client's side of the connection has been closed. */
   private endedS = 0
 
-  constructor(shards: Shards, client: Accepted, identity: Identity, clientId: number, onClose: () => void) {
+  constructor(shards: Shards, client: Accepted, origin: ClientOrigin, clientId: number, onClose: () => void) {
     this.shards = shards
     this.client = client
-    this.identity = identity
+    this.origin = origin
     this.onClose = onClose
     this.output = new Output(shards.host.budget)
     this.state = new ClientState(() => shards.host.now())
-    this.legs = new Legs(shards, identity, clientId, this.state, this)
-    this.traffic = new Traffic(this)
-    this.flow = new Valve(this, client, shards.host.budget)
+    this.legs = new Legs(shards, origin, clientId, this.state, this)
+    this.router = new Router(this)
+    this.flow = new Backpressure(this, client, shards.host.budget)
   }
 
   get isLoggedIn(): boolean {
     if (!this.shards.view!.needsLogin || this.state.hasLogin) return true
-    return Object.values(this.identity.names).some(names => names.length > 0)
+    return Object.values(this.origin.names).some(names => names.length > 0)
   }
 
   get isBusy(): boolean {
-    return this.traffic.isBusy
+    return this.router.isBusy
   }
 
   get queuedBytes(): number {
-    return this.traffic.transaction.bytes
+    return this.router.transaction.bytes
   }
 
   get bufferedBytes(): number {
@@ -85,7 +90,10 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   get isStalled(): boolean {
-    return this.flow.isClosed || this.legs.all().some(({ calls, shard }) => calls.length > 0 && !shard.isWell)
+    return (
+      this.flow.isThrottled ||
+      this.legs.all().some(({ calls, shard }) => calls.length > 0 && !shard.isHealthy)
+    )
   }
 
   get willAnswer(): boolean {
@@ -106,14 +114,21 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     if (this.input.bytes > 0 || this.output.bytes.length > 0 || this.input.isBad) this.flushSoon()
   }
 
+  /** Routes requests until one of them must wait or the input is used up. */
   private pump(): void {
-    const { input, shards, traffic } = this
+    const { input, shards, router } = this
     if (shards.isKnown) {
       input.parser.maxBulk = shards.view!.bulkMax
-      while (!this.isResting && traffic.resume() && !this.isClosed && !this.flow.isClosed && input.hasMore) {
+      while (
+        !this.isBackingOff &&
+        router.resume() &&
+        !this.isClosed &&
+        !this.flow.isThrottled &&
+        input.hasMore
+      ) {
         input.parser.authenticated = this.isLoggedIn
         const args = input.peek()
-        if (args === null || !traffic.take(args)) break
+        if (args === null || !router.take(args)) break
         shards.host.stats.requests++
         this.redirects = 0
       }
@@ -126,107 +141,130 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.isFlushDue = true
   }
 
+  /**
+   * Runs at the end of a round of the event loop: routes what has waited, writes replies and checks limits.
+   */
   flush(): void {
     const { flow, input, output } = this
     this.isFlushDue = false
-    if (!this.isClosed && !flow.isClosed) output.gathered.passOn()
+    if (!this.isClosed && !flow.isThrottled) output.taskReplies.passOn()
     if (!this.isClosed) this.pump()
     if (this.isClosed) return
-    const wasClosed = flow.isClosed
+    const wasThrottled = flow.isThrottled
     output.sendTo(this.client)
     flow.adjust()
-    if ((wasClosed || output.gathered.isReady) && !flow.isClosed) this.flushSoon()
+    if ((wasThrottled || output.taskReplies.isReady) && !flow.isThrottled) this.flushSoon()
     this.legs.review()
     if (this.exceedsLimit) this.close({ reason: 'server', trouble: '' })
     else if (input.arrivingBytes > requestMax(this.shards.host.budget)) this.refused(tooLarge('request'))
-    else if (this.hoards) this.close({ reason: 'slow-client', trouble: HOARDS })
-    else if (output.gathered.isBroken) this.close({ reason: 'state', trouble: BROKEN })
+    else if (this.buffersTooMuch) this.close({ reason: 'slow-client', trouble: BUFFERS_TOO_MUCH })
+    else if (output.taskReplies.isBroken) this.close({ reason: 'state', trouble: BROKEN })
     else if (input.isBad && !this.isBusy)
       this.close({ reason: 'server', trouble: '', error: `ERR ${input.parser.error}` })
     else if (this.ending !== null) this.finish()
   }
 
-  /** Before a redirected request goes on, the replies to all later ones have to be read. */
-  private get hoards(): boolean {
-    const { gathered, heldBytes, queue } = this.output
-    if (gathered.exceedsBudget(this.legs)) return true
+  /**
+   * Whether buffered replies exceed the budget and backpressure cannot stop them. A redirected request is
+   * sent again only when all later calls have been answered, so their replies must be read, and kept until it
+   * has its own.
+   */
+  private get buffersTooMuch(): boolean {
+    const { taskReplies, heldBytes, queue } = this.output
+    if (taskReplies.exceedsBudget(this.legs)) return true
     return heldBytes > HELD_MAX && queue[0]!.withdrawn !== null && this.shards.host.budget.isUsedUp
   }
 
-  /** `client-query-buffer-limit`. */
+  /** Whether the input and the open transaction together exceed the servers' `client-query-buffer-limit`. */
   private get exceedsLimit(): boolean {
     const bytes = this.input.bytes + this.queuedBytes
     if (bytes === 0 || !this.shards.isKnown) return false
-    return bytes > (this.isLoggedIn ? this.shards.view!.inputMax : STRANGER_BYTES_MAX)
+    return bytes > (this.isLoggedIn ? this.shards.view!.inputMax : UNAUTHENTICATED_BYTES_MAX)
   }
 
-  // What its legs tell --------------------------------------------------------------------------------------
+  // Events of the legs --------------------------------------------------------------------------------------
 
   replied(call: Call, buf: Uint8Array, from: number, to: number): void {
-    if (call.isAnswered) this.legs.landed(call)
-    if (call.isShown) this.output.add(call, buf, from, to)
+    if (call.isAnswered) this.legs.completed(call)
+    if (call.isForwarded) this.output.add(call, buf, from, to)
     else this.output.gather(call, buf, from, to)
     if (!call.isAnswered) return
     call.onAnswer?.()
-    // The shard may have given the key away since, and would never report a change of it.
-    if (this.legs.mustSettle) this.invalidate()
+    // A tracking client reads a key, the key's slot moves, we tell the client to drop its cache, and only
+    // then the old owner's reply arrives. The client would cache that value, and no shard would ever
+    // invalidate it. So such a reply is followed by another invalidation.
+    if (this.legs.needsBarrier) this.invalidate()
   }
 
+  /** Tells a tracking client to drop its whole cache. */
   private invalidate(): void {
     if (this.state.isTracking && this.state.isResp3)
       this.output.push(INVALIDATE_ALL, 0, INVALIDATE_ALL.length)
   }
 
+  /**
+   * Shards always send redirected invalidations as RESP3 pushes. A RESP2 client gets them as pub/sub
+   * messages, and only while it is subscribed.
+   */
   pushed(buf: Uint8Array, from: number, to: number): void {
     const keys = this.state.isResp3 || buf[from] !== PUSH ? null : invalidatedKeys(buf.subarray(from, to))
     if (keys === null) return this.output.push(buf, from, to)
     const message = messageOf(keys)
-    if (this.traffic.subscriptions.leg !== null) this.output.push(message, 0, message.length)
+    if (this.router.subscriptions.leg !== null) this.output.push(message, 0, message.length)
   }
 
+  /**
+   * Another connection has named this one in CLIENT TRACKING REDIRECT, so every shard must have a leg of it.
+   */
   bound(): void {
     if (this.state.isBound) return
     this.state.isBound = true
     for (const shard of this.shards.map.owners) this.legs.at(shard)
   }
 
+  /** A leg hands back calls that have not run. The redirect, if there is one, is about the first of them. */
   withdrawn(calls: readonly Call[], redirect: string): void {
     const [first] = calls
     const [kind, slot, shardId] = redirect.split(' ')
-    for (const call of calls) this.legs.landed(call)
+    for (const call of calls) this.legs.completed(call)
     if (first !== undefined && first.slot !== THIS_SHARD && (kind === 'MOVED' || kind === 'ASK')) {
       first.slot = Number(slot)
       first.askAt = kind === 'ASK' ? shardId! : ''
       first.isOrdered ||= kind === 'ASK'
     }
-    this.traffic.withdrawn()
+    this.router.withdrawn()
     this.flushSoon()
     if (redirect === '') return
     this.shards.host.stats.redirects++
     this.redirect = redirect
-    // The nodes tell the proxy of a change themselves, but not before they act on it.
-    if (++this.redirects > 1) this.rest(this.redirects - 1)
+    // A node can redirect before its new view has reached us. Until then each retry goes to the same shard
+    // and is redirected again, so we back off.
+    if (++this.redirects > 1) this.backOff(this.redirects - 1)
   }
 
-  rest(tries: number): void {
-    if (this.isResting) return
-    this.isResting = true
-    this.shards.host.ports.timers.after(Math.min(REST_MAX_MS, 2 ** (tries - 1)), () => {
-      this.isResting = false
+  backOff(tries: number): void {
+    if (this.isBackingOff) return
+    this.isBackingOff = true
+    this.shards.host.ports.timers.after(Math.min(BACKOFF_MAX_MS, 2 ** (tries - 1)), () => {
+      this.isBackingOff = false
       this.flushSoon()
     })
   }
 
+  /** A leg's session has closed. That closes the client too, unless we had asked the leg to end. */
   left(leg: Leg, ending: Ending): void {
     const { legs, output } = this
     if (ending.reason === 'drain' && leg.calls.length === 0) {
-      // Its request did not have to wait, so the next ones still run.
+      // We ended this leg to interrupt a blocking command, but the command was answered at once. The client's
+      // remaining requests still run, on a new leg.
       legs.drop(leg)
       return this.flushSoon()
     }
-    // The client takes an error for the reply to its first request without one, which must not have run.
+    // The client would read an error as the reply to its oldest unanswered request, and conclude that the
+    // request has not run. So the error is sent only if that request was on this leg and nothing else is in
+    // flight.
     const isAlone = legs.all().every(({ calls, session }) => calls.length === 0 || session.phase === 'closed')
-    const isFirst = isAlone && output.heldBytes === 0 && !output.isTorn
+    const isFirst = isAlone && output.heldBytes === 0 && !output.isMidReply
     const isOfRequest = this.isBusy && isFirst && (output.queue.length > 0 || legs.all().length === 1)
     this.close({
       ...ending,
@@ -245,25 +283,32 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.legs.stopped.add(leg)
   }
 
+  /**
+   * Whether the leg must stop reading from its server. Once too many replies wait for an earlier one, only
+   * the leg that owes the earlier one is read. If that call was withdrawn, all legs with calls are read,
+   * because it is sent again only after they have answered.
+   */
   isFull(leg: Leg): boolean {
-    const { gathered, heldBytes, queue } = this.output
-    if (this.flow.isClosed || gathered.holdsBack(leg)) return true
+    const { taskReplies, heldBytes, queue } = this.output
+    if (this.flow.isThrottled || taskReplies.holdsBack(leg)) return true
     if (heldBytes <= HELD_MAX) return false
     const head = queue[0]!
-    return leg.calls.length === 0 || (head.isShown && head.withdrawn === null && !leg.calls.includes(head))
+    return (
+      leg.calls.length === 0 || (head.isForwarded && head.withdrawn === null && !leg.calls.includes(head))
+    )
   }
 
-  // What its cluster tells ----------------------------------------------------------------------------------
+  // Events of the cluster -----------------------------------------------------------------------------------
 
-  /** A view of the cluster has changed. */
+  /** The slot map was rebuilt. Adapts the legs to it, or closes a client that may have missed something. */
   remap(haveSlotsMoved: boolean): void {
     const { legs, shards, state } = this
     if (haveSlotsMoved && !state.isMovable)
       return this.close({ reason: 'state', trouble: 'slots have moved, and it tracks with REDIRECT' })
-    legs.mustSettle ||= haveSlotsMoved
-    if (haveSlotsMoved) this.traffic.transaction.remap()
-    legs.rescue()
-    const gap = haveSlotsMoved ? this.traffic.subscriptions.gap : null
+    legs.needsBarrier ||= haveSlotsMoved
+    if (haveSlotsMoved) this.router.transaction.remap()
+    legs.reroute()
+    const gap = haveSlotsMoved ? this.router.subscriptions.gap : null
     if (gap !== null) return this.close({ reason: 'missed-messages', trouble: gap })
     for (const leg of legs.all()) {
       const isGone = !shards.map.shards.has(leg.shard.id)
@@ -279,26 +324,31 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     if (this.isBusy || this.input.hasMore || state.isTracking) this.flushSoon()
   }
 
-  /** Its shard has no slots left. If it alone has the login, another has to get that first. */
+  /**
+   * Closes a leg whose shard has no slots left. The proxy can vouch for a login only while some leg has it,
+   * and the password may have been removed since. So if no other leg has the login, we open one and keep this
+   * leg for now.
+   */
   private retire(leg: Leg): void {
     const { legs, shards, state } = this
-    const isHeir = (each: Leg): boolean => each.isReady && each.shard.slots.length > 0
-    if (state.hasLogin && !legs.main.values().some(isHeir)) legs.at(shards.anyShard())
+    const canKeepLogin = (each: Leg): boolean => each.isReady && each.shard.slots.length > 0
+    if (state.hasLogin && !legs.main.values().some(canKeepLogin)) legs.at(shards.anyShard())
     else legs.drop(leg)
   }
 
-  /** Every second. */
+  /** Runs every second: frees memory and enforces the timeouts. */
   review(holdMs: number): void {
     const { shards } = this
     this.flow.review()
     this.input.tidy()
     this.output.bytes.shrink()
-    if (this.legs.inFlight > 0) this.legs.rescue()
+    if (this.legs.inFlight > 0) this.legs.reroute()
     this.stuckS = (this.redirects > 1 && this.redirect !== '') || !shards.isKnown ? this.stuckS + 1 : 0
-    this.idleS = this.isBusy || this.traffic.subscriptions.leg !== null ? 0 : this.idleS + 1
+    this.idleS = this.isBusy || this.router.subscriptions.leg !== null ? 0 : this.idleS + 1
     const isHeld = ({ calls, isLive, session }: Leg): boolean =>
       calls.length > 0 && !isLive && !session.isArriving
-    // Nobody waits for these requests any more, so they must not run much later.
+    // The client has closed its side while its requests wait for a shard. If we kept them, they could run
+    // long after the application has given up on them.
     if (this.ending === 'client' && ++this.endedS > 1 && (this.legs.all().some(isHeld) || this.stuckS > 0))
       this.close({ reason: 'client', trouble: '' })
     else if (this.stuckS * 1000 >= holdMs) this.giveUp()
@@ -315,7 +365,9 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
 
   // The end -------------------------------------------------------------------------------------------------
 
-  /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
+  /**
+   * The client has closed its side. As on a server, it still gets the replies to requests that do not block.
+   */
   ended(): boolean {
     this.ending = 'client'
     this.flushSoon()
@@ -327,6 +379,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.flush()
   }
 
+  /** While the connection is ending: interrupts blocking commands, and closes once everything is answered. */
   private finish(): void {
     if (this.isBusy) for (const leg of this.legs.all()) leg.endWait()
     else if (!this.input.hasMore) this.close({ reason: this.ending!, trouble: '' })
@@ -339,7 +392,7 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
   }
 
   evict(): void {
-    const trouble = `${this.identity.addr} does not read its replies, and client-buffer-budget is used up`
+    const trouble = `${this.origin.addr} does not read its replies, and client-buffer-budget is used up`
     this.close({ reason: 'slow-client', trouble })
     this.client.destroy()
   }
@@ -351,8 +404,8 @@ export class Dispatcher implements ConnectionEvents, Conversation, Guest, LegEve
     this.legs.dropAll()
     this.output.sendTo(this.client)
     this.flow.end()
-    this.shards.gatherings.end(this)
+    this.shards.gatherLimiter.end(this)
     this.onClose()
-    endClient(this.shards.host, this.client, this.identity, ending)
+    endClient(this.shards.host, this.client, this.origin, ending)
   }
 }

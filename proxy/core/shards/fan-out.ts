@@ -1,128 +1,137 @@
-/** The errands for requests that concern several shards. Their parts run at once, and are not atomic. */
+/** The tasks for requests that concern several shards. Their parts run concurrently, and not atomically. */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Merge } from '../../../shared/command/route.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
-import type { Stretch } from './assembly.ts'
+import type { Segment } from './assembler.ts'
 import { Call, isErrorReply } from './call.ts'
-import { ask, askAll, type Conversation, type Errand, refuse } from './errand.ts'
 import { asksForKeyspace, mergeInfo } from './info.ts'
 import type { Leg } from './leg.ts'
 import { failureOf, lengthOf, merged, mergeTexts } from './merge.ts'
 import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
+import { ask, askAll, type ClientContext, refuse, type Task } from './task.ts'
 
 export const SPAN_REMEDY = ", or give the proxy 'cross-shard-writes yes'"
 
-const INFO_PATIENCE_MS = 1000
-const SCRIPT_PATIENCE_MS = 5000
+const INFO_SKIP_AFTER_MS = 1000
+const SCRIPT_SKIP_AFTER_MS = 5000
 
 export function mergeOf({ route }: CommandEntry): Merge {
   return route!.slice(route!.indexOf(':') + 1) as Merge
 }
 
-export function* split(talk: Conversation, entry: CommandEntry, args: Args): Errand {
+/** MGET, DEL and the like: sends one request for each slot among the keys, and merges the replies. */
+export function* split(ctx: ClientContext, entry: CommandEntry, args: Args): Task {
   const parts = splitBySlot(entry, args)
-  if (parts.length > 1 && entry.route!.startsWith('split-atomic') && !talk.shards.spansShards) {
+  if (parts.length > 1 && entry.route!.startsWith('split-atomic') && !ctx.shards.spansShards) {
     const keys = keysOf(entry, args)
     const nameOf = ({ places }: Part): string => args.text(keys[places[0]!]!)
-    return yield* refuse(talk, crossSlotError([nameOf(parts[0]!), nameOf(parts[1]!)]) + SPAN_REMEDY)
+    return yield* refuse(ctx, crossSlotError([nameOf(parts[0]!), nameOf(parts[1]!)]) + SPAN_REMEDY)
   }
-  const { gathered } = talk.output
+  const { taskReplies } = ctx.output
   const merge = mergeOf(entry)
   const calls = parts.map(({ slot }) => new Call(slot))
-  if (merge === 'order') gathered.offer({ calls, elements: () => inOrderOfKeys(parts, calls) })
-  yield* askAll(talk, parts, calls)
-  if (gathered.hasBegun) return
+  if (merge === 'order') taskReplies.allowStreaming({ calls, elements: () => inOrderOfKeys(parts, calls) })
+  yield* askAll(ctx, parts, calls)
+  if (taskReplies.isStreaming) return
   const replies = calls.map(({ reply }) => reply)
-  talk.output.reply(merged(merge, replies, parts))
+  ctx.output.reply(merged(merge, replies, parts))
 }
 
-function inOrderOfKeys(parts: readonly Part[], calls: readonly Call[]): Stretch[] {
-  const elements: Stretch[] = new Array(parts.reduce((sum, { places }) => sum + places.length, 0))
+function inOrderOfKeys(parts: readonly Part[], calls: readonly Call[]): Segment[] {
+  const elements: Segment[] = new Array(parts.reduce((sum, { places }) => sum + places.length, 0))
   for (const [i, { places }] of parts.entries()) {
-    const stretch = { call: calls[i]!, values: 1 }
-    for (const place of places) elements[place] = stretch
+    const segment = { call: calls[i]!, values: 1 }
+    for (const place of places) elements[place] = segment
   }
   return elements
 }
 
-/** The length of the whole is known when each of the lists has begun. */
-function oneAfterAnother(calls: readonly Call[]): Stretch[] | null {
+/** Concatenates the calls' arrays. The total length is known only when each of them has begun to arrive. */
+function oneAfterAnother(calls: readonly Call[]): Segment[] | null {
   if (calls.some(({ pieces }) => pieces === null)) return null
   return calls.map(call => ({ call, values: lengthOf(call.pieces![0]!) }))
 }
 
 /**
- * For how long a shard has to be absent before a request does without it. Libraries send these when they
- * connect, and nothing else before the reply. The proxy supplies a script later, but only to its own clients,
- * so a script waits out a usual failover.
+ * How long a shard must have been unavailable before a request is answered without it. Client libraries send
+ * INFO and SCRIPT when they connect and wait for the reply, so one shard that is down would block new clients
+ * of all shards. The proxy loads a skipped script later, but only for its own clients, so SCRIPT waits long
+ * enough for a usual failover.
  */
-function patienceFor({ name }: CommandEntry, args: Args): number {
-  if (name === 'script|load' || name === 'script|exists') return SCRIPT_PATIENCE_MS
-  return name === 'info' && !asksForKeyspace(args) ? INFO_PATIENCE_MS : Number.POSITIVE_INFINITY
+function skipAfterMsOf({ name }: CommandEntry, args: Args): number {
+  if (name === 'script|load' || name === 'script|exists') return SCRIPT_SKIP_AFTER_MS
+  return name === 'info' && !asksForKeyspace(args) ? INFO_SKIP_AFTER_MS : Number.POSITIVE_INFINITY
 }
 
 /**
- * Ends when each shard of the present map has answered, or can be spared. If the request is about keys, a
- * shard runs it only if it has exactly the slots that the map says, and is asked again if they have changed.
+ * Sends a request to every shard that has slots, until each has answered or may be skipped.
+ *
+ * If a slot moved between the answers of two shards, KEYS, DBSIZE or a flush would cover it twice or not at
+ * all. So PROXY SLOTS precedes these: a shard runs the request only if it has exactly the slots in our map,
+ * and it is asked again if its slots change before all shards have answered.
  */
-export function* everywhere(talk: Conversation, entry: CommandEntry, args: Args): Errand {
-  const { legs, output, shards } = talk
+export function* toAllShards(ctx: ClientContext, entry: CommandEntry, args: Args): Task {
+  const { legs, output, shards } = ctx
   const merge = mergeOf(entry)
   const isAboutKeys = entry.route!.startsWith('slots')
   const asked = new Map<ClusterShard, { readonly slots: string; readonly call: Call }>()
   const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
-  const patienceMs = patienceFor(entry, args)
+  const skipAfterMs = skipAfterMsOf(entry, args)
   const hasAnswered = (shard: ClusterShard): boolean => asked.get(shard)?.call.isAnswered === true
-  const isSpared = (shard: ClusterShard): boolean =>
-    shard.isAbsentFor(patienceMs) && shards.map.owners.some(each => !each.isAbsentFor(patienceMs))
+  const isSkipped = (shard: ClusterShard): boolean =>
+    shard.isUnavailableFor(skipAfterMs) && shards.map.owners.some(each => !each.isUnavailableFor(skipAfterMs))
   const isDue = (shard: ClusterShard): boolean =>
-    hasAnswered(shard) ? asked.get(shard)!.slots !== slotsOf(shard) : !isSpared(shard)
-  if (entry.name === 'script|load' && talk.isLoggedIn) shards.scripts.note(args, 2)
+    hasAnswered(shard) ? asked.get(shard)!.slots !== slotsOf(shard) : !isSkipped(shard)
+  if (entry.name === 'script|load' && ctx.isLoggedIn) shards.scripts.note(args, 2)
   while (shards.map.owners.some(isDue)) {
     for (const shard of shards.map.owners.filter(isDue)) {
       const leg = legs.at(shard)
       if (isAboutKeys) legs.send(leg, Args.of('PROXY', 'SLOTS', slotsOf(shard)))
-      if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.supply(leg, args, i)
+      if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.loadScript(leg, args, i)
       asked.set(shard, { slots: slotsOf(shard), call: legs.send(leg, args) })
-      if (!shard.isAbsentFor(patienceMs)) for (const call of leg.calls) call.patienceMs = patienceMs
+      if (!shard.isUnavailableFor(skipAfterMs)) for (const call of leg.calls) call.skipAfterMs = skipAfterMs
     }
     const calls = shards.map.owners.flatMap(shard => asked.get(shard)?.call ?? [])
-    if (merge === 'concat') output.gathered.offer({ calls, elements: () => oneAfterAnother(calls) })
+    if (merge === 'concat')
+      output.taskReplies.allowStreaming({ calls, elements: () => oneAfterAnother(calls) })
     yield
-    if (output.gathered.hasBegun) return
+    if (output.taskReplies.isStreaming) return
   }
   const { owners } = shards.map
   const replies = owners.filter(hasAnswered).map(shard => asked.get(shard)!.call.reply)
   if (entry.name === 'script|flush' && !replies.every(isErrorReply)) shards.scripts.clear()
   if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
   if (merge !== 'info') output.reply(merged(merge, replies))
-  else replyWithInfo(talk, replies, owners.length - replies.length)
+  else replyWithInfo(ctx, replies, owners.length - replies.length)
 }
 
 /**
- * The INFO by which clients and tools learn what this is, and where the nodes are. It waits for no shard that
- * is down. The first that is well is asked, so that the user's rights count.
+ * INFO SERVER and INFO CLUSTER, which clients and tools use to discover the deployment, so it must not wait
+ * for a shard that is down. A healthy shard is asked, which also checks the user's permissions.
  */
-export function* introduce(talk: Conversation, args: Args): Errand {
-  const { legs, shards } = talk
-  const choose = (): Leg => legs.at(shards.map.owners.find(({ isWell }) => isWell) ?? shards.anyShard())
-  replyWithInfo(talk, [(yield* ask(talk, args, ANY_SLOT, choose)).reply], 0)
+export function* infoOfOneShard(ctx: ClientContext, args: Args): Task {
+  const { legs, shards } = ctx
+  const choose = (): Leg => legs.at(shards.map.owners.find(({ isHealthy }) => isHealthy) ?? shards.anyShard())
+  replyWithInfo(ctx, [(yield* ask(ctx, args, ANY_SLOT, choose)).reply], 0)
 }
 
-function replyWithInfo({ output, shards }: Conversation, replies: Uint8Array[], missing: number): void {
+function replyWithInfo({ output, shards }: ClientContext, replies: Uint8Array[], missing: number): void {
   output.reply(
     failureOf('info', replies) ?? mergeTexts(replies, texts => mergeInfo(texts, shards.map.owners, missing)),
   )
 }
 
-/** WAIT and WAITAOF. The writes to a shard that has given up its slots were safe before they moved. */
-export function* whereUsed(talk: Conversation, entry: CommandEntry, args: Args): Errand {
-  const { legs, output } = talk
+/**
+ * WAIT and WAITAOF go to the shards that this client has used. A shard without slots is left out, because its
+ * writes were already safe when the slots moved away.
+ */
+export function* toUsedShards(ctx: ClientContext, entry: CommandEntry, args: Args): Task {
+  const { legs, output } = ctx
   for (;;) {
     const used = [...legs.main.values()].filter(({ shard }) => shard.slots.length > 0)
-    const calls = (used.length > 0 ? used : [legs.home()]).map(leg => legs.send(leg, args))
+    const calls = (used.length > 0 ? used : [legs.anyLeg()]).map(leg => legs.send(leg, args))
     yield
     const replies = calls.filter(({ isAnswered }) => isAnswered).map(({ reply }) => reply)
     if (replies.length === calls.length) return output.reply(merged(mergeOf(entry), replies))

@@ -1,7 +1,7 @@
 /**
- * INFO of all shards as that of one server. Amounts are added, a state is the worst of all, and whatever is
- * about one process is that of the first shard. Clients look here to find out whether they have to route
- * requests.
+ * Merges the INFO of all shards into that of one server. Amounts are added, a status is the worst of all, and
+ * fields about a single process are those of the first shard. The mode is reported as standalone, because
+ * clients read it to decide whether they must route requests themselves.
  */
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
@@ -13,11 +13,12 @@ const SUMMED = new RegExp(
     'watching_clients|rejected_connections|rdb_changes|rdb_saves|aof_(current|base)_size|aof_rewrites|' +
     'client_.*disconnections)',
 )
-/** Clients are at every shard that they use, so their number is at least the greatest. */
+/** Fields that take the maximum. A client counts at each shard that it uses, so a sum would be too high. */
 const GREATEST = /^(connected_clients|loading|async_loading)$|_in_progress$/
 const LEAST = /^(connected_slaves|rdb_last_save_time)$/
-/** Lines of `name=number` pairs. */
+/** Fields whose values are lists of `name=number`, which are added name by name. */
 const TALLY = /^(db\d+|cmdstat_.*|errorstat_.*)$/
+/** The averages in those lists, each with the count that weights it. */
 const AVERAGED: Readonly<Record<string, string>> = { avg_ttl: 'expires', usec_per_call: 'calls' }
 const FIXED: Readonly<Record<string, string>> = {
   redis_mode: 'standalone',
@@ -35,13 +36,13 @@ export function needsOnlyOneShard({ name }: CommandEntry, args: Args): boolean {
   return args.argc > 1
 }
 
-/** Whoever names this section wants to count the keys, and has no use for a part of them. */
+/** A client that asks for this section by name wants to count the keys, so no shard may be left out. */
 export function asksForKeyspace(args: Args): boolean {
   for (let i = 1; i < args.argc; i++) if (args.is(i, 'KEYSPACE')) return true
   return false
 }
 
-/** @param missing so many of the shards have not answered, which is said whatever sections were asked for */
+/** @param missing how many shards have not answered; this is reported whichever sections were asked for */
 export function mergeInfo(
   texts: readonly string[],
   shards: readonly ClusterShard[],
@@ -102,7 +103,7 @@ function sumOf(numbers: readonly number[]): number {
   return numbers.reduce((a, b) => a + b, 0)
 }
 
-/** With as many decimals as the model. */
+/** Formats a value with as many decimals as the model has. */
 function inFormOf(model: string, value: number): string {
   return value.toFixed(model.split('.')[1]?.length ?? 0)
 }

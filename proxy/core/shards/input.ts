@@ -1,51 +1,56 @@
-/** What a client has sent, parsed only as far as its requests can be routed. */
+/** A client's input. Requests are parsed one at a time, when the router is ready for the next one. */
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { BAD, REQUEST, RequestParser } from '../../../shared/resp/request-parser.ts'
 
-/** The parser moves what it has not read each time that the requests have to wait. */
+/**
+ * The backlog is fed to the parser in pieces of this size, because the parser copies its unparsed input each
+ * time that a request has to wait.
+ */
 const PIECE_BYTES = 16 * 1024
-/** A request that waits and has up to so many bytes is copied into memory that the next one uses again. */
+/** A waiting request of up to this size is copied into a buffer that is used again for the next one. */
 const REUSED_BYTES = 1024
 
 export class Input {
   readonly parser: RequestParser = new RequestParser()
-  /** The bytes after the last request are none. */
+  /** The bytes after the last request are a protocol error. */
   isBad = false
   /** What has arrived while earlier requests waited. */
   private readonly backlog = new ByteQueue()
   private first: Args | null = null
   private reused: Args | null = null
-  /** The parser has no whole request. */
-  private isHungry = true
+  /** The parser has no complete request left. */
+  private needsBytes = true
 
   get bytes(): number {
     return this.parser.heldBytes() + this.backlog.length + (this.first?.extent() ?? 0)
   }
 
-  /** Those of the request that is not complete, with the rest of its current argument. */
+  /**
+   * The bytes of the incomplete request, including the part of its current argument that is still to come.
+   */
   get arrivingBytes(): number {
-    return this.isHungry ? this.parser.heldBytes() + this.parser.missingBytes() : 0
+    return this.needsBytes ? this.parser.heldBytes() + this.parser.missingBytes() : 0
   }
 
-  /** Whether a request may be complete. */
+  /** Whether there may be another complete request. */
   get hasMore(): boolean {
-    return !this.isHungry || this.backlog.length > 0
+    return !this.needsBytes || this.backlog.length > 0
   }
 
-  /** `retain` has to follow before the chunk changes. */
+  /** The chunk may be used in place, so `retain` must be called before it changes. */
   feed(chunk: Uint8Array, n: number): void {
     if (this.hasMore) return this.backlog.append(chunk, 0, n)
     this.parser.feed(chunk, n)
-    this.isHungry = false
+    this.needsBytes = false
   }
 
   /** The next request, which is valid until `drop` or `retain`. */
   peek(): Args | null {
     const { backlog, parser } = this
     while (this.first === null && !this.isBad && this.hasMore) {
-      if (this.isHungry) {
+      if (this.needsBytes) {
         const n = Math.min(backlog.length, Math.max(PIECE_BYTES, parser.missingBytes()))
         parser.retain()
         parser.feed(withView(backlog.buf.subarray(backlog.start, backlog.start + n)), n)
@@ -53,7 +58,7 @@ export class Input {
       }
       const found = parser.next()
       this.isBad = found === BAD
-      this.isHungry = found !== REQUEST
+      this.needsBytes = found !== REQUEST
       if (found === REQUEST) this.first = parser.args
     }
     return this.first
@@ -63,13 +68,14 @@ export class Input {
     this.first = null
   }
 
-  /** `drop`, and returns that request with bytes of its own. */
+  /** Removes the request that `peek` has returned, and returns it with its own copy of the bytes. */
   take(): Args {
     const { first, parser } = this
     this.drop()
     return first === parser.args || first === this.reused ? first!.clone() : first!
   }
 
+  /** Copies whatever still refers to the chunk that was fed. */
   retain(): void {
     if (this.first === this.parser.args) this.first = this.copyOf(this.first)
     this.parser.retain()

@@ -1,27 +1,30 @@
 /**
- * A client's session with one shard. To the session it is the client, so a failover of the shard is handled
- * as behind sentinels.
+ * A leg is one client's `Session` with one shard. The leg plays the part of that session's client, so a
+ * failover within the shard is handled by the same code as behind sentinels.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { Peer } from '../flow.ts'
-import type { Ending, Identity, Relay } from '../hub.ts'
+import type { ClientOrigin, Ending, Relay } from '../hub.ts'
 import { Session } from '../session.ts'
 import type { Call } from './call.ts'
 import type { Script } from './scripts.ts'
 import type { ClusterShard } from './slot-map.ts'
 
-/** None of these may call the leg's session. */
+/** What a leg reports. These run inside methods of the leg's session, so they must not call that session. */
 export interface LegEvents {
-  /** A piece of the call's reply; the last if it `isAnswered`. */
+  /** A part of the call's reply has arrived. It is the last part if `call.isAnswered` is set. */
   replied(call: Call, buf: Uint8Array, from: number, to: number): void
   pushed(buf: Uint8Array, from: number, to: number): void
   withdrawn(calls: readonly Call[], redirect: string): void
   bound(): void
   left(leg: Leg, ending: Ending): void
-  /** Whether it has to stop reading from its server. */
+  /** Whether the leg must stop reading from its server. */
   isFull(leg: Leg): boolean
-  /** The age of the client's login, if the shard of another leg has it logged in now. */
+  /**
+   * The age of the client's login if another of its legs is logged in now, so that the proxy can vouch for
+   * it.
+   */
   loginAgeMsBeside(leg: Leg): number | undefined
   stopped(leg: Leg): void
   flushSoon(): void
@@ -33,21 +36,21 @@ export class Leg implements Peer, Relay {
   readonly clientId: number
   readonly isMirror: boolean
   readonly cuts: number[] = []
-  /** Those in flight. */
+  /** The calls in flight, oldest first. */
   readonly calls: Call[] = []
-  /** It should get no further requests yet. */
+  /** The session's send buffer is full, so it should get no further requests yet. */
   isPaused = false
-  /** It ends with those in flight, and would send no further one. */
+  /** The session closes once the calls in flight are answered, and would not send another. */
   isEnding = false
-  /** The scripts that its server has got, each with its `repeats` at that time. */
-  supplied: WeakMap<Script, number> | null = null
+  /** The scripts that this leg has loaded, each with its `repeats` at that time. */
+  loadedScripts: WeakMap<Script, number> | null = null
   private resume = (): void => {}
   private isClosed = false
   private readonly events: LegEvents
 
   constructor(
     shard: ClusterShard,
-    identity: Identity,
+    origin: ClientOrigin,
     clientId: number,
     isMirror: boolean,
     events: LegEvents,
@@ -56,7 +59,7 @@ export class Leg implements Peer, Relay {
     this.clientId = clientId
     this.isMirror = isMirror
     this.events = events
-    this.session = new Session(shard, this, identity, this)
+    this.session = new Session(shard, this, origin, this)
   }
 
   get isLive(): boolean {
@@ -68,14 +71,17 @@ export class Leg implements Peer, Relay {
     return this.isLive && this.shard.isConfirmed
   }
 
-  /** After it has stopped: reads on from its server, unless it is still full. Returns whether it does. */
+  /** Resumes reading from the server unless the leg is still full. Returns whether it has resumed. */
   review(): boolean {
     if (this.isFull) return false
     this.resume()
     return true
   }
 
-  /** An element that the server has popped meanwhile still arrives. */
+  /**
+   * Interrupts a blocking command by half-closing the connection. If the server has popped an element for it
+   * in the meantime, that reply still arrives and the element is not lost.
+   */
   endWait(): void {
     if (!this.session.isBlocked) return
     this.isEnding = true
@@ -87,8 +93,9 @@ export class Leg implements Peer, Relay {
     this.session.closed()
   }
 
-  // What its session sees -----------------------------------------------------------------------------------
+  // The side that the session sees as its client ------------------------------------------------------------
 
+  /** Takes bytes that the session has for its client, and splits them at `cuts` into replies and pushes. */
   send(buf: Uint8Array, start: number, end: number): boolean {
     const { calls, cuts, events } = this
     let at = start
@@ -104,7 +111,8 @@ export class Leg implements Peer, Relay {
     }
     cuts.length = 0
     if (this.isClosed) return true
-    // Without a call it is the error of a server that closes the connection.
+    // The rest is the start of the next reply. If no call is in flight, it is the error that a server sends
+    // before it closes the connection, and is dropped.
     if (at < end && calls.length > 0) events.replied(calls[0]!, buf, at, end)
     events.flushSoon()
     return true
@@ -114,7 +122,8 @@ export class Leg implements Peer, Relay {
     const calls = this.calls.splice(0)
     assert(calls.length === requests.length, 'each request of a leg has a call')
     for (const [i, call] of calls.entries()) call.withdrawn = requests[i]!
-    this.supplied = null
+    // The requests that load scripts may be among the withdrawn ones.
+    this.loadedScripts = null
     this.events.withdrawn(calls, redirect)
   }
 

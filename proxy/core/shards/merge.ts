@@ -1,14 +1,14 @@
-/** Makes one reply of those of several shards, in RESP. */
+/** Merges the RESP replies of several shards into one, as `Merge` in shared/command/route.ts describes. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Merge } from '../../../shared/command/route.ts'
 import { ReplyFramer } from '../../../shared/resp/reply-framer.ts'
 import { isErrorReply } from './call.ts'
-import { textOf } from './errand.ts'
 import type { Part } from './routes.ts'
+import { textOf } from './task.ts'
 
 const [ARRAY, INTEGER, VERBATIM, NEWLINE] = Buffer.from('*:=\n')
 
-/** The elements of a list. */
+/** The elements of a RESP array. */
 export function elementsOf(reply: Uint8Array): Uint8Array[] {
   const framer = new ReplyFramer()
   const elements: Uint8Array[] = []
@@ -25,7 +25,7 @@ export function isNull(reply: Uint8Array): boolean {
   return reply.length <= 5 && /^(_|[$*]-1)/.test(textOf(reply))
 }
 
-/** Changes the texts of bulk or verbatim strings into one of the same kind. */
+/** Merges the contents of bulk or verbatim strings into one string of the same kind. */
 export function mergeTexts(replies: readonly Uint8Array[], merge: (texts: string[]) => string): Uint8Array {
   const format = replies[0]![0] === VERBATIM ? 'txt:' : ''
   const texts = replies.map(reply => textOf(reply.subarray(reply.indexOf(NEWLINE!) + 1 + format.length, -2)))
@@ -33,14 +33,17 @@ export function mergeTexts(replies: readonly Uint8Array[], merge: (texts: string
   return latin1Bytes(`${format === '' ? '$' : '='}${text.length}\r\n${text}\r\n`)
 }
 
-/** The error among the replies that stands for all, if one does. */
+/**
+ * The error that becomes the merged reply, if any. With `one` and `max` all shards must have failed, and
+ * NOTBUSY from a shard that runs no script is the least informative error.
+ */
 export function failureOf(merge: Merge, replies: readonly Uint8Array[]): Uint8Array | undefined {
   if (merge !== 'one' && merge !== 'max') return replies.find(isErrorReply)
   if (!replies.every(isErrorReply)) return undefined
   return replies.find(reply => !textOf(reply).startsWith('-NOTBUSY')) ?? replies[0]
 }
 
-/** @param parts for `order`: those that the replies answer */
+/** @param parts for `order`: the partial requests that the replies answer */
 export function merged(merge: Merge, all: readonly Uint8Array[], parts: readonly Part[] = []): Uint8Array {
   const failure = failureOf(merge, all)
   if (failure !== undefined) return failure
@@ -78,7 +81,7 @@ function combined(replies: readonly Uint8Array[], combine: (a: number, b: number
   return listOf(lists[0]!.map((_, i) => combined(column(i), combine)))
 }
 
-/** The number of elements that the first line of a list states. */
+/** The number of elements according to an array's header. */
 export function lengthOf(list: Uint8Array): number {
   return Number(textOf(list.subarray(1, list.indexOf(NEWLINE!))))
 }
@@ -97,7 +100,10 @@ function ordered(replies: readonly Uint8Array[], parts: readonly Part[]): Uint8A
   return listOf(elements)
 }
 
-/** A client of the proxy has the same ID at every shard. The line of its latest request is shown. */
+/**
+ * CLIENT LIST. A client of the proxy has the same ID at every shard, and should appear once. We keep the line
+ * of the shard where it is blocked, or else of the one that it has used last.
+ */
 function oneLineForEach(texts: string[]): string {
   const idleS = (line: string): number => Number(/ idle=(\d+)/.exec(line)?.[1])
   const rank = (line: string): number => (/ flags=\w*b/.test(line) ? -1 : idleS(line))

@@ -5,7 +5,7 @@ import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
 import { Args } from '../../../shared/resp/args.ts'
 
-/** In place of a slot: any shard will do. */
+/** Stands in place of a slot for a request that any shard can answer. */
 export const ANY_SLOT = -1
 
 const found = new FoundKeys()
@@ -19,7 +19,10 @@ export class Routes {
     return this.table !== null
   }
 
-  /** Takes the reply to PROXY ROUTES. While nodes are upgraded or reconfigured, all their commands count. */
+  /**
+   * Takes the reply to PROXY ROUTES. Nodes differ during an upgrade or reconfiguration, so the tables are
+   * merged.
+   */
   learn(json: string): void {
     if (json === this.learnt) return
     try {
@@ -28,7 +31,7 @@ export class Routes {
       this.table = new CommandTable(this.definitions.values())
       this.learnt = json
     } catch {
-      // The next node is asked.
+      // An unreadable table is ignored. Every new connection to a node asks again.
     }
   }
 
@@ -40,20 +43,26 @@ export class Routes {
   }
 }
 
-/** That of the first key. The server refuses other slots, and names the right one if the specs mislead. */
+/**
+ * The slot of the first key. The server refuses keys of different slots, and if the key specs have misled us,
+ * its MOVED names the right slot.
+ */
 export function slotOfKeys(entry: CommandEntry, args: Args): number {
   const key = entry.keys.only > 0 ? entry.keys.only : firstKeyOf(entry, args)
   return key === undefined ? ANY_SLOT : slotOfArgument(args, key)
 }
 
-/** Leaves all keys in `found`. With KEYS, the first key spec of MIGRATE names an empty placeholder. */
+/**
+ * Returns the position of the first key, and leaves those of all keys in `found`. MIGRATE with KEYS has an
+ * empty placeholder in the first position, which is skipped.
+ */
 function firstKeyOf({ keys, name }: CommandEntry, args: Args): number | undefined {
   keys.find(args, found)
   if (found.count === 0) return undefined
   return found.at[name === 'migrate' && found.count > 1 && args.len[found.at[0]!] === 0 ? 1 : 0]
 }
 
-/** The arguments that are certainly keys or shard channels. */
+/** The positions of the arguments that are certainly keys or shard channels. */
 export function keysOf(entry: CommandEntry, args: Args): number[] {
   if (entry.route === 'channel') return [1]
   const first = firstKeyOf(entry, args)
@@ -61,15 +70,18 @@ export function keysOf(entry: CommandEntry, args: Args): number[] {
   return (entry.flags & flagBit.movablekeys) === 0 ? [...found.at.subarray(0, found.count)] : [first]
 }
 
-/** A request for some of the keys of another. */
+/** The part of a multi-key request that concerns one slot. */
 export interface Part {
   readonly slot: number
   readonly request: Args
-  /** The places of its keys among all. */
+  /** The indexes of its keys among all keys of the original request. */
   readonly places: readonly number[]
 }
 
-/** For a command whose arguments are all keys, or pairs of a key and a value. One part if it is malformed. */
+/**
+ * Splits a command whose arguments are all keys, or pairs of a key and a value. A malformed request stays in
+ * one part, so that a server reports the error.
+ */
 export function splitBySlot(entry: CommandEntry, args: Args): Part[] {
   const keys = keysOf(entry, args)
   const step = (keys[1] ?? args.argc) - 1

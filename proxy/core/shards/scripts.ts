@@ -1,6 +1,7 @@
 /**
- * The scripts that clients have sent. A client that has run one with EVAL takes it for cached, but its next
- * EVALSHA may go to another shard, or to one that was added since.
+ * The proxy's cache of the scripts that clients have sent. After EVAL a client assumes that its script is
+ * cached, but its next EVALSHA may go to another shard, or to one that was added since. The proxy then loads
+ * the script there first (`Legs.loadScript`).
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
@@ -13,7 +14,10 @@ const BYTES_MAX = 8 << 20
 export interface Script {
   readonly source: string
   readonly sha: string
-  /** How often clients have sent it again, perhaps because a shard had lost it. */
+  /**
+   * How often clients have sent the source again. A shard may have lost it, so each time the legs load it
+   * anew.
+   */
   repeats: number
 }
 
@@ -29,7 +33,7 @@ export class Scripts {
     if (keys >= 0 && keys <= args.argc - 3) this.note(args, 1)
   }
 
-  /** A client sends the source in argument i. */
+  /** Remembers the script whose source is argument i. */
   note(args: Args, i: number): void {
     if (args.len[i]! > BYTES_MAX / 8) return
     const source = args.text(i)

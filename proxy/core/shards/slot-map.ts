@@ -1,6 +1,6 @@
 /**
- * Which shard has which slot, and who leads it, by the views of the nodes that answer. The servers check
- * every request, so a wrong map costs time and nothing else.
+ * Which shard owns each slot, and which node is its primary, according to the views of the nodes that answer.
+ * The servers check every request, so a wrong map only costs time.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
@@ -8,23 +8,27 @@ import type { NodeView, Ranges, ShardView } from '../../../shared/resp/proxy-sha
 import type { Address } from '../../config/directives.ts'
 import { isSame } from '../membership.ts'
 import { type Common, Shard } from '../shard.ts'
-import type { Sighting } from './watches.ts'
+import type { NodeReport } from './node-poller.ts'
 
 const NOBODY = 0xffff
 
 export class ClusterShard extends Shard {
   declare readonly id: string
   slots: Ranges = []
-  /** Its primary answers, and says that it is that. */
+  /** Whether its primary answers us, and reports itself as the primary. */
   isConfirmed = false
-  /** All nodes that answer take its primary for down. */
+  /** Whether all nodes that answer consider its primary down. */
   isDown = false
-  /** That of the primary's process, when it has last answered. */
+  /** The run ID of the primary's process when it last answered. */
   runId = ''
-  /** The ID of its primary, and that of the node that has last said so itself. */
+  /** The node ID of its primary. */
   primaryId = ''
+  /** The ID of the node that has last reported itself as the primary at the present address, or ''. */
   confirmedBy = ''
-  /** Until when its primary has answered and taken every session. Without a quorum it only answers. */
+  /**
+   * The last time at which its primary answered and no session was waiting for it. An answer alone is not
+   * enough: a primary without a quorum still reports its view, but accepts no session.
+   */
   private servedAt = this.now()
 
   /** Ten times a second. */
@@ -33,26 +37,26 @@ export class ClusterShard extends Shard {
     this.servedAt = this.waiting.values().reduce((first, { heldAt }) => Math.min(first, heldAt), now)
   }
 
-  isAbsentFor(ms: number): boolean {
+  isUnavailableFor(ms: number): boolean {
     return this.now() - this.servedAt >= ms
   }
 
   /** Whether a request would probably not have to wait. */
-  get isWell(): boolean {
+  get isHealthy(): boolean {
     return this.isConfirmed && this.slots.length > 0 && this.parked.size === 0
   }
 }
 
 export class SlotMap {
   readonly shards: Map<string, ClusterShard> = new Map()
-  /** Those with slots, by their first. */
+  /** The shards that have slots, in the order of their first slots. */
   owners: readonly ClusterShard[] = []
-  /** Of all nodes. */
+  /** The addresses of all nodes, including replicas. */
   addresses: readonly Address[] = []
   /** Grows with each change of a slot's owner. */
   version = 0
   private listed: ClusterShard[] = []
-  /** For each slot, its owner's place in `listed`. */
+  /** For each slot, the index of its owner in `listed`. */
   private places = new Uint16Array(SLOT_COUNT).fill(NOBODY)
   private readonly proxy: Common
 
@@ -65,20 +69,20 @@ export class SlotMap {
   }
 
   /**
-   * The views that count: a node that was removed knows no slots, and an address may have passed to another
-   * cluster.
+   * Selects the reports that are about our cluster. A node that was removed knows no slots, and an address
+   * may now belong to a node of another cluster, which has no shard in common with ours.
    */
-  select(sightings: readonly Sighting[]): Sighting[] {
-    const formed = sightings.filter(({ view }) => view.shards.some(({ slots }) => slots.length > 0))
-    const sharing = (ids: readonly string[]): Sighting[] =>
+  select(reports: readonly NodeReport[]): NodeReport[] {
+    const formed = reports.filter(({ view }) => view.shards.some(({ slots }) => slots.length > 0))
+    const sharing = (ids: readonly string[]): NodeReport[] =>
       formed.filter(({ view }) => view.shards.some(({ id }) => ids.includes(id)))
     const related = sharing(this.owners.map(({ id }) => id))
     return related.length > 0 ? related : sharing(formed[0]?.view.shards.map(({ id }) => id) ?? [])
   }
 
-  /** Returns the shards that have left the cluster. */
-  update(sightings: readonly Sighting[]): ClusterShard[] {
-    const claims = sightings.flatMap(sighting => sighting.view.shards.map(shard => ({ ...sighting, shard })))
+  /** Rebuilds the map from the reports. Returns the shards that have left the cluster. */
+  update(reports: readonly NodeReport[]): ClusterShard[] {
+    const claims = reports.flatMap(report => report.view.shards.map(shard => ({ ...report, shard })))
     const byShard = Map.groupBy(claims, ({ shard }) => shard.id)
     const gone = [...this.shards.values()].filter(({ id }) => !byShard.has(id))
     for (const { id } of gone) this.shards.delete(id)
@@ -89,7 +93,8 @@ export class SlotMap {
     }
     this.addresses = [...addresses.values()]
     const leaders = [...byShard.values()].flatMap(each => this.follow(each) ?? [])
-    // A primary knows best which slots it has, and then where the others are.
+    // Later claims win. A primary's claim about its own slots is the most reliable, then its claims about
+    // other shards, and then those of the other nodes.
     const isLeader = ({ view }: Claim): boolean => leaders.some(each => each.view === view)
     this.assign([...claims.filter(each => !isLeader(each)), ...claims.filter(isLeader), ...leaders])
     return gone
@@ -97,16 +102,20 @@ export class SlotMap {
 
   private addressOf(
     { host, id, port, tlsPort }: NodeView,
-    { address, isLocal, view }: Sighting,
+    { address, isLocal, view }: NodeReport,
   ): Address | null {
     if (id === view.id && host === '') return address
     const usable = this.proxy.usesTls ? tlsPort : port
     if (host === '' || usable === 0) return null
-    // The nodes of a host may have found each other by its name, which there stands for a loopback address.
+    // Nodes on one machine may know each other by a loopback address, if the machine's name resolves to one
+    // there. From another machine we reach them at the host of the node that reports.
     return { host: !isLocal && isLoopback(host) ? address.host : host, port: usable }
   }
 
-  /** Takes all claims about one shard. Returns that of its primary, if it answers. */
+  /**
+   * Determines a shard's primary from all claims about it. The highest term wins; then the primary's own
+   * claim, and then the address that we already use. Returns the primary's own claim if that has won.
+   */
   private follow(claims: readonly Claim[]): Claim | undefined {
     const { id } = claims[0]!.shard
     const shard = this.shards.getOrInsertComputed(id, () => new ClusterShard(this.proxy, id))
@@ -117,7 +126,8 @@ export class SlotMap {
       return 2 * Number(isOwn(claim)) + Number(shard.primary !== null && isSame(place, shard.primary))
     }
     const best = claims.toSorted((a, b) => b.shard.term - a.shard.term || weight(b) - weight(a))[0]!
-    // Others may remember an earlier address of it. At a later one it will answer itself.
+    // Other nodes may still report an old address for a primary that has answered us at its present one, so
+    // we stay there. If it has really moved, it will report from the new address itself.
     const place = !isOwn(best) && best.shard.nodes[0]!.id === shard.confirmedBy ? null : placeOf(best)
     shard.primaryId = best.shard.nodes[0]!.id
     shard.isConfirmed = isOwn(best)
@@ -133,7 +143,7 @@ export class SlotMap {
     return best
   }
 
-  /** Later claims overrule earlier ones. */
+  /** Assigns the slots. Later claims overrule earlier ones. */
   private assign(claims: readonly Claim[]): void {
     const listed = [...this.shards.values()]
     const numbers = new Map(listed.map(({ id }, i) => [id, i]))
@@ -157,10 +167,11 @@ export class SlotMap {
 }
 
 /** What one node says of one shard. */
-interface Claim extends Sighting {
+interface Claim extends NodeReport {
   readonly shard: ShardView
 }
 
+/** Whether the node that reports is itself the shard's primary. */
 function isOwn({ shard, view }: Claim): boolean {
   return shard.nodes[0]!.id === view.id
 }

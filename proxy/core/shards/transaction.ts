@@ -1,7 +1,8 @@
 /**
- * WATCH, MULTI and EXEC. A transaction's slot is not known before its first key, and may move until EXEC. So
- * the proxy keeps the queued requests, and begins the transaction anew wherever it belongs by now. The client
- * gets the replies of a server, and one that pipelines a transaction waits for one round trip.
+ * WATCH, MULTI and EXEC. A transaction's slot is unknown until its first key, and may move before EXEC. So
+ * the proxy keeps the queued requests, and when the transaction belongs to another shard, it discards it at
+ * the old one and replays it at the new one. The client gets the servers' own replies, and a pipelined
+ * transaction takes one round trip.
  */
 import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
@@ -10,28 +11,28 @@ import { errors } from '../../../shared/resp/errors.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
-import { ask, type Conversation, type Errand, refusal, refuse, wordsOf } from './errand.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { isPlaced, isPlaceless } from './refusals.ts'
 import { ANY_SLOT, keysOf } from './routes.ts'
-import { errandMax, tooLarge, weightOf } from './sizes.ts'
-import { MULTI, type Queued, runSpanning, supplyScripts } from './spanning.ts'
+import { taskMax, tooLarge, weightOf } from './sizes.ts'
+import { loadScripts, MULTI, type Queued, runSpanning } from './spanning.ts'
+import { ask, type ClientContext, refusal, refuse, type Task, wordsOf } from './task.ts'
+import { decidesSlot, fitsAnySlot } from './transaction-commands.ts'
 
 const DISCARD = Args.of('DISCARD')
 const UNWATCH = Args.of('UNWATCH')
-/** What both leave of a connection, once its transaction is gone. */
+/** The effect of DISCARD or UNWATCH on a leg's next connection: it watches no keys. */
 const UNWATCHED: Notable = { number: -1, kind: 'transaction', name: 'UNWATCH', words: [], at: 0 }
 const ABORT = '-EXECABORT Transaction discarded because of previous errors.\r\n'
-/** Requests of so much `weightOf` go to a shard at a time. */
+/** Pipelined requests are sent in batches of about this weight (see `weightOf`). */
 const BATCH_WEIGHT = 1 << 20
 
-/** A request of the client, and the proxy's own reply if it does not go to a server. */
+/** A request of the client. `own` is the proxy's reply if the request is not sent to a server. */
 interface Step extends Queued {
   readonly own: string | null
 }
 
-/** A slot, and a key of it for errors. */
+/** A slot, and one of its keys for error messages. */
 interface Place {
   slot: number
   readonly key: string
@@ -39,25 +40,29 @@ interface Place {
 
 export class Transaction {
   isOpen = false
-  /** Those of the queued requests. */
+  /** The bytes of the queued requests. */
   bytes = 0
   /** See `weightOf`. */
   private weight = 0
   private queued: Queued[] = []
   private place: Place | null = null
-  /** Where it was last begun. */
+  /** The leg on which MULTI was last sent. */
   private leg: Leg | null = null
+  /** A request was refused while it was queued, so EXEC must abort. */
   private isDoomed = false
-  /** It has several slots, which `cross-shard-writes` allows. */
+  /** Its keys span several slots, which `cross-shard-writes` allows. */
   private isSpanning = false
-  /** Where keys are watched; null after their slot has moved. */
+  /** The slot of the watched keys and the leg that watches them. The leg is null once the slot has moved. */
   private watch: { readonly place: Place; leg: Leg | null } | null = null
-  /** Not noted in `watch` at once, because EXEC may be in flight. */
+  /**
+   * The watched slot has moved; the next request notes that in `watch`. If that happened while EXEC is in
+   * flight, we would tell the client that a transaction was aborted although it has run.
+   */
   private hasWatchMoved = false
-  private readonly talk: Conversation
+  private readonly ctx: ClientContext
 
-  constructor(talk: Conversation) {
-    this.talk = talk
+  constructor(ctx: ClientContext) {
+    this.ctx = ctx
   }
 
   clear(): void {
@@ -67,55 +72,60 @@ export class Transaction {
     this.bytes = this.weight = 0
   }
 
-  /** Slots have moved. If the watched one comes back, its server knows nothing of the changes meanwhile. */
+  /**
+   * Slots have moved. If the watched slot has left its shard, EXEC must abort even if the slot returns,
+   * because the server that watches has not seen the writes in between.
+   */
   remap(): void {
-    const { talk, watch } = this
-    this.hasWatchMoved ||= watch !== null && talk.shards.map.owner(watch.place.slot) !== watch.leg?.shard
+    const { ctx, watch } = this
+    this.hasWatchMoved ||= watch !== null && ctx.shards.map.owner(watch.place.slot) !== watch.leg?.shard
   }
 
-  /** For a command of this group, and for every request while it `isOpen`. */
-  serve(entry: CommandEntry | null, args: Args): Errand {
+  /** The task for a transaction command, or for any request while the transaction is open. */
+  serve(entry: CommandEntry | null, args: Args): Task {
     if (this.hasWatchMoved && this.watch !== null) this.watch.leg = null
     this.hasWatchMoved = false
     if (this.isOpen || entry!.name === 'multi') return this.advance(entry, args)
     return entry!.name === 'watch' ? this.watchKeys(args) : this.answerOutside(entry!, args)
   }
 
-  private *watchKeys(args: Args): Errand {
-    const { talk, watch } = this
+  private *watchKeys(args: Args): Task {
+    const { ctx, watch } = this
     const place = watch?.place ?? { slot: slotOfArgument(args, 1), key: args.text(1) }
     const other = wordsOf(args).find((_, i) => i > 0 && slotOfArgument(args, i) !== place.slot)
-    if (other !== undefined) return yield* refuse(talk, crossSlotError([place.key, other]))
-    const { leg, reply } = yield* ask(talk, args, place.slot)
+    if (other !== undefined) return yield* refuse(ctx, crossSlotError([place.key, other]))
+    const { leg, reply } = yield* ask(ctx, args, place.slot)
     if (!isErrorReply(reply)) {
+      // If the slot has moved since an earlier WATCH, those keys are no longer watched, and EXEC must abort.
       if (watch !== null && watch.leg !== leg) this.unwatch(leg)
       this.watch = { place, leg: watch === null || watch.leg === leg ? leg : null }
     }
-    talk.output.reply(reply)
+    ctx.output.reply(reply)
   }
 
-  private *answerOutside({ name }: CommandEntry, args: Args): Errand {
-    const { reply } = yield* ask(this.talk, args, ANY_SLOT)
+  /** EXEC, DISCARD or UNWATCH outside a transaction. A malformed EXEC ends a WATCH, as on a server. */
+  private *answerOutside({ name }: CommandEntry, args: Args): Task {
+    const { reply } = yield* ask(this.ctx, args, ANY_SLOT)
     if (name === 'unwatch' ? !isErrorReply(reply) : name === 'exec' && args.argc > 1) {
       this.unwatch(null)
       this.watch = null
     }
-    this.talk.output.reply(reply)
+    this.ctx.output.reply(reply)
   }
 
-  /** Each leg that may watch keys stops that. */
+  /** Sends UNWATCH on each leg that watches keys. */
   private unwatch(except: Leg | null): void {
-    const { legs } = this.talk
+    const { legs } = this.ctx
     for (const leg of legs.main.values())
-      if (leg !== except && leg.session.state.isWatching) legs.tell(leg, UNWATCH, UNWATCHED)
+      if (leg !== except && leg.session.state.isWatching) legs.sendChange(leg, UNWATCH, UNWATCHED)
   }
 
-  /** Serves this request, and those that have arrived after it, up to the end of the transaction. */
-  private *advance(first: CommandEntry | null, args: Args): Errand {
-    const { output } = this.talk
+  /** Serves this request and those that are pipelined behind it, up to the end of the transaction. */
+  private *advance(first: CommandEntry | null, args: Args): Task {
+    const { output } = this.ctx
     const begins = !this.isOpen
     if (begins) this.place = this.watch?.place ?? null
-    const steps = this.gather(first, args)
+    const steps = this.takeBatch(first, args)
     const last = steps.at(-1)!
     const ends = last.entry?.name === 'exec' || last.entry?.name === 'discard'
     const isExec = last.entry?.name === 'exec' && last.args.argc === 1
@@ -123,9 +133,9 @@ export class Transaction {
     const replies = yield* this.send(steps, begins, isOwnExec)
     if (replies === null) return
     const isLeftOpen = (leg: Leg): boolean => leg.session.isInMulti && (leg !== this.leg || isOwnExec())
-    if (this.talk.legs.all().some(isLeftOpen))
-      return this.talk.close({ reason: 'state', trouble: 'a shard has refused DISCARD' })
-    if (output.gathered.hasBegun) return this.end()
+    if (this.ctx.legs.all().some(isLeftOpen))
+      return this.ctx.close({ reason: 'state', trouble: 'a shard has refused DISCARD' })
+    if (output.taskReplies.isStreaming) return this.end()
     this.isOpen ||= !isErrorReply(replies[0] as Uint8Array)
     for (const [i, step] of steps.entries()) {
       const reply = replies[i]!
@@ -138,7 +148,7 @@ export class Transaction {
     }
     if (!ends) return void (this.isOpen || this.forget())
     if (!isOwnExec() || !this.isOpen) output.reply(replies.at(-1)!)
-    else output.reply(this.ownResult || (yield* runSpanning(this.talk, this.queued)))
+    else output.reply(this.ownResult || (yield* runSpanning(this.ctx, this.queued)))
     // A server that has refused DISCARD is still in the transaction.
     if (!this.leg?.session.isInMulti) this.end()
   }
@@ -148,53 +158,61 @@ export class Transaction {
     this.clear()
   }
 
-  /** MULTI was refused. */
+  /** MULTI was refused, so no transaction is open, but a WATCH stays in force. */
   private forget(): void {
     const { watch } = this
     this.clear()
     this.watch = watch
   }
 
-  /** The reply to EXEC if the server must not run it, '' if the proxy runs it, and else null. */
+  /**
+   * What EXEC yields if the server must not run it: the reply for an aborted transaction, or '' if it spans
+   * slots and `runSpanning` runs it. The server then gets DISCARD instead. Null if the server runs EXEC.
+   */
   private get ownResult(): string | null {
     if (this.isDoomed) return ABORT
     if (this.watch !== null && this.watch.leg !== this.leg)
-      return this.talk.state.isResp3 ? '_\r\n' : '*-1\r\n'
+      return this.ctx.state.isResp3 ? '_\r\n' : '*-1\r\n'
     return this.isSpanning ? '' : null
   }
 
-  private gather(first: CommandEntry | null, args: Args): Step[] {
-    const { input, isLoggedIn, shards } = this.talk
-    const steps = [this.judge(first, args)]
+  /** Takes the batch of requests that begins with this one from the input. */
+  private takeBatch(first: CommandEntry | null, args: Args): Step[] {
+    const { input, isLoggedIn, shards } = this.ctx
+    const steps = [this.stepFor(first, args)]
     const until = this.weight + BATCH_WEIGHT
     while (isLoggedIn && this.weight < until && !/^(exec|discard)$/.test(steps.at(-1)!.entry?.name ?? '')) {
       const next = input.peek()
       const entry = next && shards.routes.find(next)
       if (next === null || entry?.route === 'quit' || entry?.name === 'reset') break
-      steps.push(this.judge(entry, input.take()))
+      steps.push(this.stepFor(entry, input.take()))
     }
     return steps
   }
 
-  private judge(entry: CommandEntry | null, args: Args): Step {
-    // A server would route it by its keys before it refuses it.
-    if (entry?.name === 'watch') return { entry, args, own: refusal(this.talk, errors.watchInMulti) }
+  /** Decides whether a request goes to the server, or the proxy answers it with an error or QUEUED. */
+  private stepFor(entry: CommandEntry | null, args: Args): Step {
+    // A server would look at the slot of WATCH's keys first, and could redirect instead of refusing it.
+    if (entry?.name === 'watch') return { entry, args, own: refusal(this.ctx, errors.watchInMulti) }
     this.weight += weightOf(args)
-    const fits = this.weight <= errandMax(this.talk.shards.host.budget) || entry?.route === 'transaction'
+    const fits = this.weight <= taskMax(this.ctx.shards.host.budget) || entry?.route === 'transaction'
     if (fits) this.bytes += args.extent()
     const error = fits ? entry && this.objection(entry, args) : tooLarge('transaction')
     this.isDoomed ||= error !== null
-    if (error !== null) return { entry, args, own: refusal(this.talk, error) }
-    if (entry?.name.match(/^eval(_ro)?$/)) this.talk.shards.scripts.noteEval(args)
+    if (error !== null) return { entry, args, own: refusal(this.ctx, error) }
+    if (entry?.name.match(/^eval(_ro)?$/)) this.ctx.shards.scripts.noteEval(args)
     const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard)$/.test(entry.name)
     return { entry, args, own: isQueuedHere ? '+QUEUED\r\n' : null }
   }
 
-  /** Takes note of the request's slots, unless it cannot be a part of this transaction. */
+  /**
+   * Returns why the request cannot be part of this transaction. Otherwise it notes its slots and returns
+   * null.
+   */
   private objection(entry: CommandEntry, args: Args): string | null {
     const { name, route } = entry
-    if (isPlaceless(entry, args)) return null
-    if (!isPlaced(entry))
+    if (fitsAnySlot(entry, args)) return null
+    if (!decidesSlot(entry))
       return `ERR '${name}' cannot be part of a transaction, which runs on one of the shards`
     const places = keysOf(entry, args).map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))
     const [first] = places
@@ -203,26 +221,30 @@ export class Transaction {
     this.place ??= first ?? null
     const other = places.find(({ slot }) => slot !== this.place!.slot)
     if (other === undefined) return null
-    this.isSpanning = this.talk.shards.spansShards && this.watch === null
+    this.isSpanning = this.ctx.shards.spansShards && this.watch === null
     if (this.isSpanning) return null
     return crossSlotError([this.place!.key, other.key]) + (this.watch === null ? SPAN_REMEDY : '')
   }
 
-  /** Returns a reply for each step; null if the connection has been closed. */
+  /**
+   * Sends the steps to the transaction's shard, and starts over after a redirect. Returns a reply for each
+   * step, or null if the client has been closed.
+   */
   private *send(
     steps: Step[],
     begins: boolean,
     isOwnExec: () => boolean,
-  ): Errand<(Uint8Array | string)[] | null> {
-    const { talk } = this
-    const { legs } = talk
+  ): Task<(Uint8Array | string)[] | null> {
+    const { ctx } = this
+    const { legs } = ctx
     const publishes = [...this.queued, ...steps].some(({ entry }) => entry?.route === 'first')
     const route = new Call(this.place?.slot ?? (publishes ? 0 : ANY_SLOT))
     for (;;) {
       const stays = route.slot === ANY_SLOT && this.leg?.session.isInMulti
       const leg = stays ? this.leg! : legs.legFor(route)
       const earlier = leg === this.leg && leg.session.isInMulti ? [] : this.queued
-      yield* supplyScripts(talk, leg, [...earlier, ...steps])
+      yield* loadScripts(ctx, leg, [...earlier, ...steps])
+      // The leg may have been dropped while the scripts were loaded.
       if (legs.main.get(leg.shard) !== leg) continue
       const calls = this.begin(leg, route, begins)
       const own = steps.map(step => {
@@ -234,16 +256,17 @@ export class Transaction {
       const replies = (some: Step[]): (Uint8Array | string)[] =>
         some.map((step, i) => step.own ?? own[i]!.reply)
       const exec = steps.at(-1)!.entry?.name === 'exec' && !isOwnExec() ? own.at(-1) : null
-      // When the reply to EXEC begins, the same shard has answered all steps before it.
+      // If the reply to EXEC is streamed, the replies to the earlier steps must be written first. They have
+      // all arrived by then, because they come from the same shard.
       const begin = (): void => {
-        for (const reply of replies(steps.slice(0, -1))) talk.output.reply(reply)
+        for (const reply of replies(steps.slice(0, -1))) ctx.output.reply(reply)
       }
-      if (exec) talk.output.gathered.offer({ calls: [exec], begin })
+      if (exec) ctx.output.taskReplies.allowStreaming({ calls: [exec], begin })
       if (calls.length > 0) yield
       const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
       const opening = begins || earlier === this.queued ? calls[0] : undefined
       if (opening?.isAnswered && isErrorReply(opening.reply) && (withdrawn !== undefined || !begins)) {
-        talk.close({ reason: 'state', trouble: 'a shard has refused MULTI after another took it' })
+        ctx.close({ reason: 'state', trouble: 'a shard has refused MULTI after another took it' })
         return null
       }
       if (withdrawn === undefined) return replies(steps)
@@ -252,11 +275,15 @@ export class Transaction {
     }
   }
 
-  /** Opens the transaction at that leg with what is queued, unless it is open there. Returns those calls. */
+  /**
+   * Moves the transaction to this leg unless it is open there: discards it on the old leg, and replays MULTI
+   * and the queued requests. Returns the replayed calls. With `begins`, the client's own MULTI is still to be
+   * sent.
+   */
   private begin(leg: Leg, route: Call, begins: boolean): Call[] {
-    const { caching, legs } = this.talk
+    const { caching, legs } = this.ctx
     const isOpenThere = leg === this.leg && leg.session.isInMulti
-    if (!isOpenThere && this.leg?.session.isInMulti) legs.tell(this.leg, DISCARD, UNWATCHED)
+    if (!isOpenThere && this.leg?.session.isInMulti) legs.sendChange(this.leg, DISCARD, UNWATCHED)
     this.leg = leg
     if (isOpenThere) return []
     if (caching !== null) legs.send(leg, caching)

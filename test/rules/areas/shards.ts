@@ -24,7 +24,7 @@ const gathering = rowsIn('simulation/shard-proxy/gatherings.test.ts')
 
 export const rules: Rule[] = [
   rule(
-    'a redirect is a farewell',
+    'a redirect ends the connection',
     [CHANGES, 'after MOVED, later requests do not overtake'],
     /expected \[ '\$1/,
     [
@@ -34,7 +34,7 @@ export const rules: Rule[] = [
     ],
   ),
   rule(
-    'a doubt is settled where it arose',
+    'a request that may have run stays with its shard',
     [CHANGES, 'a write in doubt does not follow its slot'],
     /expected \[ ':2' \]/,
     [
@@ -50,10 +50,10 @@ export const rules: Rule[] = [
     [LEGS, '(!isOrdered && this.ordered === 0)', 'true'],
   ),
   rule(
-    'after a withdrawal or a new map, nothing is sent until all calls have landed',
+    'after a withdrawal or a new map, nothing is sent until all calls have completed',
     [CHANGES, 'a write does not overtake one that went to the former owner'],
     /expected \[ ':2', ':1' \]/,
-    [LEGS, '(this.mustSettle && this.inFlight > 0)', 'false'],
+    [LEGS, '(this.needsBarrier && this.inFlight > 0)', 'false'],
   ),
   rule('a push does not overtake a reply that arrived before it', [MENDS, IN_ORDER], /expected '! _ old'/, [
     OUTPUT,
@@ -85,7 +85,7 @@ export const rules: Rule[] = [
   ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,
-    'if (this.legs.mustSettle) this.invalidate()',
+    'if (this.legs.needsBarrier) this.invalidate()',
     '',
   ]),
   mend(IN_ORDER, /expected '_ old' to be/, [
@@ -105,12 +105,12 @@ export const rules: Rule[] = [
   ]),
   mend('EXEC aborts if the watched slot has been elsewhere', /to be '\*-1'/, [
     DISPATCHER,
-    'if (haveSlotsMoved) this.traffic.transaction.remap()',
+    'if (haveSlotsMoved) this.router.transaction.remap()',
     '',
   ]),
   mend('a connection goes on if a shard loses its slots before it has answered UNWATCH', /expected \[\] to/, [
     LEGS,
-    'for (const call of leg.calls.splice(0)) this.landed(call)',
+    'for (const call of leg.calls.splice(0)) this.completed(call)',
     '',
   ]),
   mend('a script from another shard is known at the next primary', /NOSCRIPT/, [
@@ -131,20 +131,20 @@ export const rules: Rule[] = [
   rowsIn('simulation/shard-proxy/buffers.test.ts')(
     'replies behind a redirected request do not grow beyond the budget',
     /to be less than/,
-    [DISPATCHER, 'else if (this.hoards)', 'else if (false)'],
+    [DISPATCHER, 'else if (this.buffersTooMuch)', 'else if (false)'],
   ),
   rowsIn('simulation/shard-proxy/large-replies.test.ts')(
     'large replies that span shards are passed on as they arrive',
     /to be less than/,
-    [DISPATCHER, ' || gathered.holdsBack(leg)', ''],
+    [DISPATCHER, ' || taskReplies.holdsBack(leg)', ''],
   ),
   gathering('the parts of MGET count against the budget, and few clients gather them at a time', /to be 8/, [
-    'proxy/core/shards/traffic.ts',
+    'proxy/core/shards/router.ts',
     'if (keys > 0) shards',
     'if (false) shards',
   ]),
   gathering('those that gather from a shard that is down keep no others waiting', /expected \[\]/, [
-    'proxy/core/shards/gatherings.ts',
+    'proxy/core/shards/gather-limiter.ts',
     'gatherer.isStalled ||',
     '',
   ]),

@@ -9,7 +9,7 @@ test('hearsay does not move a primary back to its former address', () => {
   const { backend } = it.proxy.node
   const [own, other] = [0, 1].map(shard =>
     structuredClone(
-      backend.watches.sightings().find(({ view }) => view.id === backend.map.owners[shard].primaryId),
+      backend.poller.reports().find(({ view }) => view.id === backend.map.owners[shard].primaryId),
     ),
   )
   const isFirst = ({ id }) => id === backend.map.owners[0].id

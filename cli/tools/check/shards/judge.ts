@@ -4,7 +4,7 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import { isPlaced, isPlaceless } from '../../../../proxy/core/shards/refusals.ts'
+import { decidesSlot, fitsAnySlot } from '../../../../proxy/core/shards/transaction-commands.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
@@ -114,7 +114,7 @@ export class Judge {
     const { route } = entry
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
-    if (isQueued && !isPlaceless(entry, args) && !isPlaced(entry)) return 'inTransaction'
+    if (isQueued && !fitsAnySlot(entry, args) && !decidesSlot(entry)) return 'inTransaction'
     if (isQueued && asksAllShards(entry, args)) return 'inTransaction'
     const reason = reasonOfNode(entry, args)
     if (reason !== null || places.length < 2) return reason

@@ -1,20 +1,20 @@
 /**
- * A *gathering* is an errand whose reply is made of the lists of several shards, as for MGET and KEYS. The
- * proxy holds all of them until the last has come, and learns their size only then. So gatherings take turns,
- * and the others wait before they have asked for anything.
+ * Limits how many scatter-gather requests, such as MGET and KEYS, run at a time over all clients. The proxy
+ * buffers the shards' replies to such a request, and cannot know their size in advance, so many at once could
+ * exceed the budget by far. A request therefore waits for its *turn* before anything is sent.
  */
 import type { Budget } from '../budget.ts'
 import { WINDOW } from '../flow.ts'
 
-/** So many keys may be under way, and an eighth of that while the budget is tight. */
+/** The most keys that may be in flight, or an eighth of this while the budget is tight. */
 const KEYS_MAX = 512
-/** No gathering counts for more, so that a huge one stops no other. */
+/** No request counts as more keys than this, so that a huge one does not block all others. */
 const WEIGHT_MAX = 64
-/** A turn ends after a second, whatever its gathering waits for. */
+/** A turn ends after this many ticks, which is a second, even if its request has not finished. */
 const TICKS_MAX = 10
 
 export interface Gatherer {
-  /** It waits for a shard that is down, or for its client to read. */
+  /** Whether it waits for a shard that is down, or for its client to read. */
   readonly isStalled: boolean
   flushSoon(): void
 }
@@ -26,13 +26,16 @@ interface Turn {
   ticks: number
 }
 
-export class Gatherings {
+export class GatherLimiter {
   private readonly waiting = new Map<Gatherer, Turn>()
-  /** Those that would stall wait in a line of their own. */
+  /** Requests that need a shard that is down wait here, so that they do not block the queue. */
   private readonly aside = new Map<Gatherer, Turn>()
   private readonly running = new Map<Gatherer, Turn>()
   private weight = 0
-  /** Beyond the budget they run one at a time, until the proxy has so many bytes. It rises each second. */
+  /**
+   * While the budget is exceeded, one request runs at a time, and only if the proxy holds fewer bytes than
+   * this. Each second it is set to a little above the current use.
+   */
   private ceiling = 0
   private readonly budget: Budget
 
@@ -52,7 +55,7 @@ export class Gatherings {
     else this.waiting.set(gatherer, turn)
   }
 
-  /** If so, it is flushed when its turn has come. */
+  /** Whether the client still waits for its turn. Its `flushSoon` is called when the turn comes. */
   holdsBack(gatherer: Gatherer): boolean {
     return this.waiting.has(gatherer) || this.aside.has(gatherer)
   }
@@ -62,7 +65,7 @@ export class Gatherings {
     this.weight += turn.weight
   }
 
-  /** It has its reply, or is closed. */
+  /** The client's task has ended, or the client has closed. */
   end(gatherer: Gatherer): void {
     this.remove(gatherer)
     this.admit()
@@ -75,7 +78,9 @@ export class Gatherings {
     this.running.delete(gatherer)
   }
 
-  /** @param isOverdue one begins even without room, so that what others hold stops none for good */
+  /**
+   * @param isOverdue admits one even without room, so that memory held by others cannot block all for ever
+   */
   private admit(isOverdue = false): void {
     for (const [gatherer, turn] of this.waiting) {
       if (!isOverdue && !this.hasRoom) return
@@ -86,7 +91,10 @@ export class Gatherings {
     }
   }
 
-  /** One that is stalled or slow keeps no other waiting, but its bytes still count. */
+  /**
+   * Ends the turns of stalled and slow requests, so that others can start. Their bytes still count in the
+   * budget.
+   */
   tick(isReview: boolean): void {
     if (isReview) this.ceiling = this.budget.bytes + WINDOW
     for (const [gatherer, turn] of this.running)
@@ -95,7 +103,10 @@ export class Gatherings {
     this.admit(isReview)
   }
 
-  /** Of those that would stall, so many keys begin without a turn, and the rest step aside. */
+  /**
+   * Sorts out the waiting requests that need a shard that is down. Up to `keys` keys of them start without a
+   * turn, and the rest move to `aside`. Those whose shards are back return to the queue.
+   */
   private sortOut(keys: number): void {
     for (const [gatherer, turn] of [...this.aside, ...this.waiting]) {
       this.remove(gatherer)

@@ -1,6 +1,7 @@
 /**
- * Makes an errand's large reply from those of its calls while they arrive, so that the proxy never holds it
- * whole. A session cuts a reply only between lines or inside a string, so each piece can be scanned alone.
+ * Streams a task's large reply: it joins the replies of the task's calls while they arrive, so that the proxy
+ * never holds all of it. A session splits a reply only between lines or inside a bulk string, so each piece
+ * can be scanned on its own.
  */
 import type { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { free } from '../../../shared/bytes/spare-buffers.ts'
@@ -10,68 +11,74 @@ import type { Call } from './call.ts'
 
 const NEWLINE = 10
 
-/** The next so many values of a call's reply. */
-export interface Stretch {
+/** A run of consecutive RESP values from one call's reply. */
+export interface Segment {
   readonly call: Call
   readonly values: number
 }
 
-/** How an errand's reply is made of the replies to its calls. */
-export interface Recipe {
+/** How a task's reply is composed of the replies to its calls. */
+export interface ReplyLayout {
   readonly calls: readonly Call[]
   /**
-   * The elements of the list that is the reply, each call's reply being a list too. Null while that cannot be
-   * told before more replies have begun. Without it, the reply is that of the only call.
+   * For a reply that is an array made of the calls' arrays: where its elements come from, in order. It
+   * returns null while that depends on replies that have not begun. If it is absent, the reply is that of the
+   * only call.
    */
-  readonly elements?: () => Stretch[] | null
+  readonly elements?: () => Segment[] | null
   /** Called before the first byte of the reply is passed on. */
   readonly begin?: () => void
 }
 
-export class Assembly {
-  /** The first line, until it has left. */
+export class Assembler {
+  /** The header of the combined array, until it has been passed on. */
   private head: string
   private at = 0
-  /** The values of the current stretch that have left. */
+  /** How many values of the current segment have been passed on. */
   private passed = 0
-  /** The lists whose own first line is still to be left out. */
+  /** The calls whose own array header is still to be skipped. */
   private readonly unopened: Set<Call>
   private readonly framer = new ReplyFramer()
-  private readonly stretches: readonly Stretch[]
-  /** Null if the replies are only read, and dropped. */
+  private readonly segments: readonly Segment[]
+  /** Where the reply goes; null if the replies are read and discarded. */
   private readonly sink: ByteQueue | null
 
-  /** @param elements see `Recipe`; null for the replies of the calls as they are */
-  constructor(calls: readonly Call[], elements: readonly Stretch[] | null, sink: ByteQueue | null) {
+  /** @param elements see `ReplyLayout`; null passes the calls' replies on as they are */
+  constructor(calls: readonly Call[], elements: readonly Segment[] | null, sink: ByteQueue | null) {
     this.head = elements === null ? '' : `*${elements.reduce((sum, { values }) => sum + values, 0)}\r\n`
     this.unopened = new Set(elements === null ? [] : calls)
-    this.stretches = elements?.filter(({ values }) => values > 0) ?? calls.map(call => ({ call, values: 1 }))
+    this.segments = elements?.filter(({ values }) => values > 0) ?? calls.map(call => ({ call, values: 1 }))
     this.sink = sink
   }
 
-  /** The call that has the next bytes; undefined at the end. */
+  /** The call whose reply has the next bytes; undefined at the end. */
   get awaited(): Call | undefined {
-    return this.stretches[this.at]?.call
+    return this.segments[this.at]?.call
   }
 
-  /** Whether these bytes have arrived. */
+  /** Whether the next bytes are available. */
   get isReady(): boolean {
     return this.head !== '' || Boolean(this.awaited?.pieces?.length)
   }
 
-  /** The next element should come from a call that has failed, and the reply has begun as a list. */
+  /**
+   * The client already has the array's header, but the call that owes the next element has returned an error.
+   */
   get isBroken(): boolean {
     const call = this.awaited
     return call !== undefined && this.unopened.has(call) && call.hasFailed
   }
 
-  /** Passes on what has arrived, up to about `most` bytes. Returns how many the calls have given up. */
+  /**
+   * Passes on up to about `most` of the bytes that have arrived. Returns how many buffered bytes that has
+   * freed.
+   */
   advance(most: number): number {
     if (this.head !== '') this.sink?.append(latin1Bytes(this.head), 0, this.head.length)
     this.head = ''
     let taken = 0
     while (taken < most && this.isReady && !this.isBroken) {
-      const { call, values } = this.stretches[this.at]!
+      const { call, values } = this.segments[this.at]!
       const pieces = call.pieces!
       const piece = pieces[0]!
       const from = this.unopened.delete(call) ? piece.indexOf(NEWLINE) + 1 : 0
@@ -93,7 +100,7 @@ export class Assembly {
   }
 }
 
-/** A small piece shares its memory with others. The garbage collector would find a large one late. */
+/** Frees a large piece at once, because the garbage collector would be late. Small ones share Node's pool. */
 function discard(piece: Uint8Array): void {
   if (piece.buffer.byteLength > 2 * Buffer.poolSize) free(piece)
 }

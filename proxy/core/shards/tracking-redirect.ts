@@ -1,19 +1,24 @@
 /**
- * CLIENT TRACKING with REDIRECT. The receiver may be at another proxy, so each shard passes the messages from
- * one leg to the other. A shard that has a leg of the receiver tells its proxy, which opens the other legs.
+ * CLIENT TRACKING with REDIRECT. The connection that receives the invalidations may be at another proxy, so
+ * the shards deliver them, each from the tracking client's leg to the receiver's leg. At first only some
+ * shards have a leg of the receiver. One of them notifies the receiver's proxy, which opens legs at all
+ * shards, and we retry until every shard knows the receiver's ID.
  */
 import { Args, keywordOf } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { type Call, isErrorReply } from './call.ts'
-import { type Conversation, type Errand, textOf, wordsOf } from './errand.ts'
 import { SIDE_IDS } from './legs.ts'
 import type { ClusterShard } from './slot-map.ts'
+import { type ClientContext, type Task, textOf, wordsOf } from './task.ts'
 
-/** With the pauses between them, these take about five seconds. */
+/** With the pauses between them, this many attempts take about five seconds. */
 const TRIES_MAX = 80
 const NO_RECEIVER = `-${errors.noRedirectTarget}\r\n`
 
-/** Returns the request with the ID of the receiver's main legs, or null if it has no REDIRECT. */
+/**
+ * Returns null without REDIRECT. Otherwise it returns the request, with a side leg's ID replaced by the main
+ * one.
+ */
 export function redirectionIn(args: Args): Args | null {
   const words = wordsOf(args)
   for (let i = 3; i + 1 < words.length; i++) {
@@ -26,11 +31,15 @@ export function redirectionIn(args: Args): Args | null {
   return null
 }
 
-/** Sends it to every shard. If none takes it, replies with the reason and returns false. */
-export function* redirect(talk: Conversation, request: Args): Errand<boolean> {
-  const { legs, output, shards } = talk
+/**
+ * Sends the request to every shard until all accept it. If none does, it replies with the error and returns
+ * false.
+ */
+export function* redirect(ctx: ClientContext, request: Args): Task<boolean> {
+  const { legs, output, shards } = ctx
   const asked = new Map<ClusterShard, Call>()
-  // A shard looks for the receiver before it refuses this, so the error tells whether that has left.
+  // The probe has a syntax error and changes nothing, but a shard looks the receiver up before it notices.
+  // Sent to a shard that knew the receiver, its error tells whether the receiver has disconnected since.
   const probe = Args.ofList(wordsOf(request).with(2, '?'))
   const hasTaken = (call?: Call): boolean => call?.isAnswered === true && !isErrorReply(call.reply)
   for (let tries = 0; tries < TRIES_MAX; tries++) {
@@ -39,7 +48,7 @@ export function* redirect(talk: Conversation, request: Args): Errand<boolean> {
     for (const shard of due) asked.set(shard, legs.send(legs.at(shard), request))
     const taker = shards.map.owners.find(shard => hasTaken(asked.get(shard)))
     const probed = taker && legs.send(legs.at(taker), probe)
-    if (tries > 0) talk.rest(tries)
+    if (tries > 0) ctx.backOff(tries)
     yield
     if (probed?.isAnswered && textOf(probed.reply) === NO_RECEIVER) break
     const calls = [...asked.values()]
@@ -49,7 +58,7 @@ export function* redirect(talk: Conversation, request: Args): Errand<boolean> {
     output.reply(refusals.find(each => each !== NO_RECEIVER) ?? NO_RECEIVER)
     return false
   }
-  talk.close({
+  ctx.close({
     reason: 'state',
     trouble: 'the receiver of CLIENT TRACKING REDIRECT has not reached every shard',
   })

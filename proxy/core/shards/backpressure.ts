@@ -1,7 +1,10 @@
 /**
- * The memory of one client before shards. While it does not read its replies, its requests are not routed but
- * still read: it may write a whole pipeline first. If it reads nothing for a second they run all the same, as
- * on a server, until the budget closes it.
+ * Backpressure and memory accounting for one client in front of a cluster.
+ *
+ * While the client is behind with reading its replies, its requests are not routed. They are still read,
+ * because a client may write a whole pipeline before it reads anything, and both sides would wait for ever.
+ * If it reads nothing for a second, its requests run anyway, as on a server, until the budget is used up and
+ * the client is closed.
  */
 import { FREE_INPUT } from '../../../shared/net/intake.ts'
 import type { Transport } from '../../../shared/ports/transport.ts'
@@ -13,19 +16,21 @@ import type { Output } from './output.ts'
 interface Owner {
   readonly input: Input
   readonly output: Output
-  /** Those of an open transaction. */
+  /** The bytes that an open transaction has queued. */
   readonly queuedBytes: number
   /** Whether it waits for a server. */
   readonly isBusy: boolean
   flushSoon(): void
 }
 
-export class Valve implements Holder {
+export class Backpressure implements Holder {
   counted = 0
   blockedS = 0
+  /** The bytes of replies that the client's socket has not taken yet. */
   private pending = 0
   private progress = -1
   private isPaused = false
+  /** The client is paused until `Intake` permits its large request to be read. */
   private isInLine = false
   private isDrainAwaited = false
   private readonly owner: Owner
@@ -42,8 +47,8 @@ export class Valve implements Holder {
     return this.pending > (this.budget.isTight ? 0 : WINDOW)
   }
 
-  /** Whether no further reply or message should be fetched. */
-  get isClosed(): boolean {
+  /** Whether routing, and reading from the shards, must pause until the client has read more. */
+  get isThrottled(): boolean {
     if (this.pending === 0 || !this.isBehind) return false
     return this.blockedS === 0 || this.budget.isTight || !(this.owner.isBusy || this.owner.input.hasMore)
   }
@@ -52,7 +57,10 @@ export class Valve implements Holder {
     return this.owner.isBusy && !this.isBehind
   }
 
-  /** After a read from the client. @param hasCompleted it has ended a request */
+  /**
+   * Asks for a permit if a large request is arriving.
+   * @param hasCompleted the last read has completed a request
+   */
   received(hasCompleted: boolean): void {
     const expected = this.owner.input.arrivingBytes
     if (expected > FREE_INPUT && !this.owner.input.hasMore)
@@ -64,12 +72,12 @@ export class Valve implements Holder {
     if (!this.isPaused) this.client.pause(paused)
   }
 
-  /** After bytes have been read or sent. */
+  /** Updates the client's share of the budget, and pauses or resumes reading from it. */
   adjust(): void {
     const { budget, client, owner } = this
     const { input, output } = owner
     this.pending = client.pending()
-    this.count(input.bytes + owner.queuedBytes + output.heldBytes + output.gathered.bytes + this.pending)
+    this.count(input.bytes + owner.queuedBytes + output.heldBytes + output.taskReplies.bytes + this.pending)
     if (this.pending === 0) this.blockedS = 0
     else this.awaitDrain()
     const mayWriteAhead = this.isBehind && (!budget.isTight || this.blockedS > 0)
@@ -107,7 +115,10 @@ export class Valve implements Holder {
     this.isPaused = paused
   }
 
-  /** Unread bytes would make the system reset the connection, and lose the last replies. */
+  /**
+   * Releases the client's share. Reading resumes, because closing a socket with unread bytes resets the
+   * connection, and the client would lose its last replies.
+   */
   end(): void {
     this.budget.intake.remove(this)
     this.pause(false)

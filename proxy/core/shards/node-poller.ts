@@ -1,6 +1,6 @@
 /**
- * The proxy's connections to all nodes of a cluster, on which it gets their views. Each node is asked every
- * second, and sends a change of a primary or of a slot's owner at once.
+ * The proxy's own connections to all nodes of a cluster, on which it gets their views of it. Each node is
+ * polled every second, and also sends its view at once when a primary or a slot's owner changes.
  */
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
@@ -18,7 +18,7 @@ const LIMITS = { replyBytes: WATCH_BYTES_MAX, requests: 8 }
 const ASK_MS = 1000
 /** After this long without an answer a node's view no longer counts, and it is dialled again. */
 const SILENCE_MS = 3000
-/** To connect to a name may take a slow resolver's time. */
+/** The timeout for connecting to a host name, which allows for a slow resolver. */
 const LOOKUP_MS = 15_000
 const NOT_HOLDFAST =
   "it is Redis, Valkey or a Holdfast before 0.6.0, and the proxy serves only Holdfast's clusters"
@@ -26,18 +26,18 @@ const NO_CLUSTER =
   "it is not in cluster mode; for a primary with sentinels, use 'sentinels' in place of 'shards'"
 const NO_LOGIN = "NOAUTH The proxy's own login is missing or wrong; see HOLDFAST_USER and HOLDFAST_PASSWORD"
 
-/** A view, and where it comes from. */
-export interface Sighting {
+/** A node's view of the cluster, and the address at which we have reached that node. */
+export interface NodeReport {
   readonly address: Address
-  /** Whether we reach it by loopback. */
+  /** Whether our connection to it is over loopback. */
   readonly isLocal: boolean
   readonly view: ClusterView
 }
 
-interface Watch {
+interface PolledNode {
   readonly address: Address
   client: RespClient | null
-  /** Our end of that connection, and the login on it as a text. */
+  /** Our local address on that connection, and the credentials that we have last sent on it. */
   laddr: string
   login: string
   view: ClusterView | null
@@ -47,7 +47,7 @@ interface Watch {
 }
 
 interface Listener {
-  /** Learnt anew on each connection. */
+  /** The command table, which each new connection updates. */
   readonly routes: Routes
   /** What a node is told of this proxy. */
   details(laddr: string): string
@@ -58,8 +58,8 @@ interface Listener {
   now(): number
 }
 
-export class Watches {
-  private watches: Watch[] = []
+export class NodePoller {
+  private nodes: PolledNode[] = []
   private readonly ports: ProxyPorts
   private readonly listener: Listener
 
@@ -68,28 +68,28 @@ export class Watches {
     this.listener = listener
   }
 
-  sightings(): Sighting[] {
-    return this.watches.flatMap(({ address, laddr, view }) =>
+  reports(): NodeReport[] {
+    return this.nodes.flatMap(({ address, laddr, view }) =>
       view === null ? [] : [{ address, isLocal: isLoopback(laddr), view }],
     )
   }
 
   /** Why no node gives us its view; '' if one does, or none has been reached yet. */
   get problem(): string {
-    if (this.watches.some(({ view }) => view !== null)) return ''
-    const refusal = this.watches.find(({ problem }) => /^(it (is|belongs)|NO|WRONG)/.test(problem))
-    const { address, problem } = refusal ?? this.watches[0] ?? {}
+    if (this.nodes.some(({ view }) => view !== null)) return ''
+    const refusal = this.nodes.find(({ problem }) => /^(it (is|belongs)|NO|WRONG)/.test(problem))
+    const { address, problem } = refusal ?? this.nodes[0] ?? {}
     return problem ? `${address!.host}:${address!.port}: ${problem}` : ''
   }
 
-  /** From now on these are watched, and no others. */
+  /** Polls these addresses from now on, and no others. */
   follow(addresses: readonly Address[]): void {
-    const isWanted = (watch: Watch): boolean => addresses.some(each => isSame(each, watch.address))
-    for (const watch of this.watches) if (!isWanted(watch)) watch.client?.destroy()
-    this.watches = this.watches.filter(isWanted)
+    const isWanted = (node: PolledNode): boolean => addresses.some(each => isSame(each, node.address))
+    for (const node of this.nodes) if (!isWanted(node)) node.client?.destroy()
+    this.nodes = this.nodes.filter(isWanted)
     for (const address of addresses) {
-      if (this.watches.some(watch => isSame(watch.address, address))) continue
-      const watch: Watch = {
+      if (this.nodes.some(node => isSame(node.address, address))) continue
+      const node: PolledNode = {
         address,
         client: null,
         laddr: '',
@@ -98,80 +98,78 @@ export class Watches {
         askedAt: 0,
         problem: '',
       }
-      this.watches.push(watch)
-      this.connect(watch)
+      this.nodes.push(node)
+      this.connect(node)
     }
   }
 
-  /** @param isUrgent clients are waiting, so nodes that are away are dialled at each tick */
+  /** @param isUrgent clients are waiting, so unreachable nodes are dialled at every tick */
   tick(isUrgent: boolean): void {
-    for (const watch of this.watches) {
-      const waitedMs = this.listener.now() - watch.askedAt
-      if (watch.client === null) {
-        if (isUrgent || waitedMs >= ASK_MS) this.connect(watch)
-      } else if (watch.client.isOpen && watch.client.pending === 0) {
-        if (waitedMs >= ASK_MS) this.ask(watch)
-      } else if (waitedMs > (watch.client.isOpen || isIp(watch.address) ? SILENCE_MS : LOOKUP_MS))
-        this.drop(watch, 'it does not answer')
+    for (const node of this.nodes) {
+      const waitedMs = this.listener.now() - node.askedAt
+      if (node.client === null) {
+        if (isUrgent || waitedMs >= ASK_MS) this.connect(node)
+      } else if (node.client.isOpen && node.client.pending === 0) {
+        if (waitedMs >= ASK_MS) this.ask(node)
+      } else if (waitedMs > (node.client.isOpen || isIp(node.address) ? SILENCE_MS : LOOKUP_MS))
+        this.drop(node, 'it does not answer')
     }
   }
 
   /** Tells all nodes at once that our details have changed. */
   askAll(): void {
-    for (const watch of this.watches) if (watch.client?.isOpen && watch.client.pending === 0) this.ask(watch)
+    for (const node of this.nodes) if (node.client?.isOpen && node.client.pending === 0) this.ask(node)
   }
 
-  private connect(watch: Watch): void {
-    const { address } = watch
+  private connect(node: PolledNode): void {
+    const { address } = node
     const dial: Dial = { connect: (_host, _port, events) => this.ports.dial(address, events) }
-    watch.login = ''
-    watch.askedAt = this.listener.now()
-    watch.client = new RespClient(dial, address.host, address.port, LIMITS, {
+    node.login = ''
+    node.askedAt = this.listener.now()
+    node.client = new RespClient(dial, address.host, address.port, LIMITS, {
       opened: laddr => {
-        watch.laddr = laddr
-        this.ask(watch)
+        node.laddr = laddr
+        this.ask(node)
       },
-      pushed: reply => this.hear(watch, reply),
-      closed: reason => this.drop(watch, reason ?? 'it has closed the connection'),
+      pushed: reply => this.hear(node, reply),
+      closed: reason => this.drop(node, reason ?? 'it has closed the connection'),
     })
   }
 
-  private ask(watch: Watch): void {
+  private ask(node: PolledNode): void {
     const [user, password] = this.ports.logins().server
     const login = JSON.stringify([user, password])
-    // With the name it also succeeds while a first password is not demanded yet.
+    // AUTH with a user name also succeeds on a node that requires no password yet; without the name it fails.
     const request = authRequest(user || DEFAULT_USER, password)
-    // The reply may be a view that the node has sent meanwhile.
-    if (password !== '' && login !== watch.login)
-      watch.client!.ask(request, reply => this.hear(watch, isError(reply) ? '' : reply))
-    watch.login = login
+    // A view that the node sends unasked can arrive in the place of this reply, so it is handled like one.
+    if (password !== '' && login !== node.login)
+      node.client!.ask(request, reply => this.hear(node, isError(reply) ? '' : reply))
+    node.login = login
     const { routes } = this.listener
-    if (watch.view === null)
-      watch.client!.ask(['PROXY', 'ROUTES'], reply => isError(reply) || routes.learn(String(reply)))
-    watch.askedAt = this.listener.now()
-    watch.client!.ask(['PROXY', 'SHARDS', this.listener.details(watch.laddr)], reply =>
-      this.hear(watch, reply),
-    )
+    if (node.view === null)
+      node.client!.ask(['PROXY', 'ROUTES'], reply => isError(reply) || routes.learn(String(reply)))
+    node.askedAt = this.listener.now()
+    node.client!.ask(['PROXY', 'SHARDS', this.listener.details(node.laddr)], reply => this.hear(node, reply))
   }
 
-  private hear(watch: Watch, reply: Reply): void {
+  private hear(node: PolledNode, reply: Reply): void {
     if (reply === '' || reply === 'OK') return
-    if (isError(reply)) return this.drop(watch, explained(reply.error))
+    if (isError(reply)) return this.drop(node, explained(reply.error))
     const view = readClusterView(String(reply))
     const objection = view === null ? 'its answer is no view of a cluster' : this.listener.objection(view)
-    if (objection !== null) return this.drop(watch, objection)
-    watch.view = view
-    watch.problem = ''
+    if (objection !== null) return this.drop(node, objection)
+    node.view = view
+    node.problem = ''
     this.listener.heard()
   }
 
-  private drop(watch: Watch, problem: string): void {
-    const { address, view } = watch
-    watch.client?.destroy()
-    watch.client = watch.view = null
-    if (problem !== watch.problem)
+  private drop(node: PolledNode, problem: string): void {
+    const { address, view } = node
+    node.client?.destroy()
+    node.client = node.view = null
+    if (problem !== node.problem)
       this.ports.log.warning(`No word from the node at ${address.host}:${address.port}: ${problem}`)
-    watch.problem = problem
+    node.problem = problem
     if (view !== null) this.listener.heard()
   }
 }

@@ -1,6 +1,7 @@
 /**
- * An errand serves a request that takes several calls. It has the connection to itself: it begins when
- * nothing is in flight, and at each `yield` it waits until all its calls are answered or withdrawn.
+ * A task serves one request that takes several calls. It is a generator, and has the client's connection to
+ * itself: it starts when no call is in flight, and each `yield` waits until all of its calls are answered or
+ * withdrawn.
  */
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { Args } from '../../../shared/resp/args.ts'
@@ -9,16 +10,16 @@ import type { ClientState } from '../client-state.ts'
 import type { Ending } from '../hub.ts'
 import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
-import type { Gatherer } from './gatherings.ts'
+import type { Gatherer } from './gather-limiter.ts'
 import type { Input } from './input.ts'
 import type { Leg } from './leg.ts'
 import type { Legs, Shards } from './legs.ts'
 import type { Output } from './output.ts'
 
-export type Errand<Result = void> = Generator<void, Result>
+export type Task<Result = void> = Generator<void, Result>
 
-/** What an errand needs of its client's connection. */
-export interface Conversation extends Gatherer {
+/** What a task needs of its client's connection. */
+export interface ClientContext extends Gatherer {
   readonly shards: Shards
   readonly state: ClientState
   readonly legs: Legs
@@ -26,11 +27,14 @@ export interface Conversation extends Gatherer {
   readonly output: Output
   /** False if a server would ask for a login. */
   readonly isLoggedIn: boolean
-  /** CLIENT CACHING, if the running request follows that. */
+  /**
+   * The CLIENT CACHING request that applies to the running request. It is sent again before each of its
+   * calls.
+   */
   caching: Args | null
-  /** Takes no step for a while, which grows with the number of tries that have failed. */
-  rest(tries: number): void
-  /** Nothing of the errand may follow. */
+  /** Pauses routing for a time that doubles with the number of failed attempts. */
+  backOff(tries: number): void
+  /** Closes the client. The task must return without doing anything else. */
   close(ending: Ending): void
 }
 
@@ -42,23 +46,25 @@ export function wordsOf(args: Args): string[] {
   return Array.from({ length: args.argc }, (_, i) => args.text(i))
 }
 
-/** The proxy's own error, in RESP. A stranger learns no more from it than from a server. */
-export function refusal({ isLoggedIn }: Conversation, error: string): string {
+/** The proxy's own error, in RESP. A client that has not logged in gets NOAUTH instead, as from a server. */
+export function refusal({ isLoggedIn }: ClientContext, error: string): string {
   return `-${isLoggedIn ? error : errors.noAuth}\r\n`
 }
 
-// biome-ignore lint/correctness/useYield: an errand without calls still has to wait for its turn.
-export function* refuse(talk: Conversation, error: string): Errand {
-  talk.output.reply(refusal(talk, error))
+// biome-ignore lint/correctness/useYield: a task without calls still has to wait for its turn.
+export function* refuse(ctx: ClientContext, error: string): Task {
+  ctx.output.reply(refusal(ctx, error))
 }
 
-/** Sends a request until it is answered, each time to the leg that `choose` names then. */
+/**
+ * Sends a request, and again after each withdrawal, until it is answered. `choose` picks the leg each time.
+ */
 export function* ask(
-  { legs }: Conversation,
+  { legs }: ClientContext,
   request: Args,
   slot: number,
   choose: (call: Call) => Leg = call => legs.legFor(call),
-): Errand<{ readonly leg: Leg; readonly reply: Uint8Array }> {
+): Task<{ readonly leg: Leg; readonly reply: Uint8Array }> {
   for (const call = new Call(slot); ; ) {
     const leg = choose(call)
     legs.send(leg, request, call)
@@ -67,12 +73,12 @@ export function* ask(
   }
 }
 
-/** Sends each request to the shard of its call's slot, all at once, until all are answered. */
+/** Sends all parts at once, each to the shard of its call's slot, and repeats the withdrawn ones. */
 export function* askAll(
-  { caching, legs }: Conversation,
+  { caching, legs }: ClientContext,
   parts: readonly { readonly request: Args }[],
   calls: readonly Call[],
-): Errand {
+): Task {
   while (calls.some(({ isAnswered }) => !isAnswered)) {
     for (const [i, call] of calls.entries()) {
       if (call.isAnswered) continue
@@ -85,23 +91,24 @@ export function* askAll(
 }
 
 /**
- * Sends a request to several legs that follow another. False, with the connection closed, if one refuses.
- * @param change see `Legs.tell`
+ * Repeats on further legs a request that one shard has accepted. If one refuses it, the legs would differ in
+ * their state, so this closes the client and returns false.
+ * @param change see `Legs.sendChange`
  */
 export function* repeatAt(
-  talk: Conversation,
+  ctx: ClientContext,
   legs: readonly Leg[],
   request: Args,
   change?: Notable,
-): Errand<boolean> {
+): Task<boolean> {
   const calls = legs.map(leg =>
-    change ? talk.legs.tell(leg, request, change) : talk.legs.send(leg, request),
+    change ? ctx.legs.sendChange(leg, request, change) : ctx.legs.send(leg, request),
   )
   if (calls.length > 0) yield
   const failed = calls.find(call => call.isAnswered && isErrorReply(call.reply))
   if (failed === undefined && (change || calls.every(({ isAnswered }) => isAnswered))) return true
   const cause = failed === undefined ? 'it has left the cluster' : textOf(failed.reply).slice(1, -2)
-  talk.close({ reason: 'state', trouble: `a shard has not taken ${request.keyword(0)}: ${cause}` })
+  ctx.close({ reason: 'state', trouble: `a shard has not taken ${request.keyword(0)}: ${cause}` })
   return false
 }
 

@@ -1,0 +1,285 @@
+/**
+ * Routes one client's requests to the shards of a cluster, in their order. Start reading here;
+ * docs/internals/shards.md has the design. This folder uses four terms:
+ * - A *leg* is one client's session with one shard (`leg.ts`).
+ * - A *call* is one request on one leg (`call.ts`).
+ * - A *task* serves a request that takes several calls, such as MGET or a transaction (`task.ts`).
+ * - A call is *withdrawn* when its leg hands it back unanswered, usually after MOVED or ASK, to be routed
+ *   again.
+ *
+ * A request for one shard takes the fast path: it is sent as soon as `Legs.admits` allows, and its reply
+ * passes unchanged. Any other request runs as a task.
+ */
+
+import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
+import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { whileSubscribed } from '../../../shared/resp/errors.ts'
+import { Call, THIS_SHARD } from './call.ts'
+import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
+import { needsOnlyOneShard } from './info.ts'
+import type { Leg } from './leg.ts'
+import { ANY_SLOT, keysOf, slotOfKeys } from './routes.ts'
+import { changeSetting, settingOf } from './settings.ts'
+import { taskMax, tooLarge, weightOf } from './sizes.ts'
+import type { SlotMap } from './slot-map.ts'
+import { Subscriptions } from './subscriptions.ts'
+import { ask, type ClientContext, refuse, type Task } from './task.ts'
+import { Transaction } from './transaction.ts'
+
+/** The most requests of one client that may wait for their replies. */
+const QUEUE_MAX = 4096
+/** Stands in place of a slot for a request that runs as a task. */
+const TASK = -3
+const { blocking, no_mandatory_keys: runsScript, readonly } = flagBit
+
+export class Router {
+  readonly subscriptions: Subscriptions
+  readonly transaction: Transaction
+  private task: Task | null = null
+  /** Whether the output's queue has withdrawn calls that are still to be sent again. */
+  private hasWithdrawn = false
+  private readonly ctx: ClientContext
+
+  constructor(ctx: ClientContext) {
+    this.ctx = ctx
+    this.subscriptions = new Subscriptions(ctx)
+    this.transaction = new Transaction(ctx)
+  }
+
+  /** Whether a request has been taken from the input and is not answered yet. */
+  get isBusy(): boolean {
+    return this.task !== null || this.ctx.output.queue.length > 0
+  }
+
+  /**
+   * Continues the running task, and sends withdrawn calls again in their order. Returns whether the next
+   * request may be taken.
+   */
+  resume(): boolean {
+    const { legs, output, shards } = this.ctx
+    if (this.task !== null) {
+      if (legs.inFlight > 0 || output.taskReplies.isReady || shards.gatherLimiter.holdsBack(this.ctx))
+        return false
+      if (!this.task.next().done) return this.resume()
+      this.task = null
+      output.release()
+      shards.gatherLimiter.end(this.ctx)
+    }
+    if (!this.hasWithdrawn) return true
+    for (const call of output.queue) {
+      if (call.withdrawn === null) continue
+      const leg = legs.legFor(call)
+      if (!legs.admits(leg, call.isOrdered)) return false
+      this.send(leg, this.ctx.shards.routes.find(call.withdrawn), call.withdrawn, call)
+    }
+    this.hasWithdrawn = false
+    return true
+  }
+
+  /**
+   * A leg has handed calls back. They are sent again once the calls that are still in flight have completed.
+   */
+  withdrawn(): void {
+    this.hasWithdrawn = this.ctx.legs.needsBarrier = true
+  }
+
+  /**
+   * Routes the request that `Input.peek` has returned. Returns false if it must wait, and leaves it in the
+   * input.
+   */
+  take(args: Args): boolean {
+    const { input, legs, output, shards } = this.ctx
+    const entry = shards.routes.find(args)
+    const slot = this.slotOf(entry, args)
+    if (slot === TASK) {
+      if (legs.inFlight > 0 || output.queue.length > 0) return false
+      const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
+      const request = input.take()
+      if (keys > 0) shards.gatherLimiter.enter(this.ctx, keys, () => wouldStall(shards.map, entry!, request))
+      output.hold()
+      this.task = this.taskFor(entry, request)
+    } else {
+      const leg = slot < 0 ? legs.anyLeg() : legs.at(legs.ownerOf(slot))
+      const isOrdered = slot < 0 || this.isOrdered(entry!)
+      if (output.queue.length >= QUEUE_MAX || !legs.admits(leg, isOrdered)) return false
+      const call = new Call(slot)
+      call.isOrdered = isOrdered
+      call.isForwarded = true
+      output.queue.push(call)
+      this.send(leg, entry, args, call)
+      input.drop()
+    }
+    return true
+  }
+
+  /**
+   * Whether the command must not be in flight together with calls to other shards. That holds for blocking
+   * commands, for those that go to the shard of slot 0, such as PUBLISH, and with `pipeline-order connection`
+   * for everything but reads.
+   */
+  private isOrdered({ flags, route }: CommandEntry): boolean {
+    if ((flags & blocking) !== 0 || route === 'first' || route === 'query:first') return true
+    return (flags & readonly) === 0 && this.ctx.shards.ordersConnection
+  }
+
+  private send(leg: Leg, entry: CommandEntry | null, args: Args, call: Call): void {
+    if (entry !== null && (entry.flags & runsScript) !== 0) this.prepareScript(leg, entry, args)
+    this.ctx.legs.send(leg, args, call)
+  }
+
+  /**
+   * Before EVALSHA, loads the script at that shard; for EVAL, remembers it. A client that has not logged in
+   * must not fill the proxy's cache of scripts.
+   */
+  private prepareScript(leg: Leg, { name }: CommandEntry, args: Args): void {
+    const { isLoggedIn, legs, shards } = this.ctx
+    if (!isLoggedIn) return
+    if (name.startsWith('evalsha')) legs.loadScript(leg, args, 1)
+    else if (name.startsWith('eval')) shards.scripts.noteEval(args)
+  }
+
+  /**
+   * Whether the client is in RESP2's subscriber mode, which allows only a few commands and changes PING's
+   * reply.
+   */
+  private get isInSubscriberMode(): boolean {
+    return !this.ctx.state.isResp3 && this.subscriptions.leg !== null
+  }
+
+  private slotOf(entry: CommandEntry | null, args: Args): number {
+    const { caching, output } = this.ctx
+    if (this.transaction.isOpen || caching !== null || output.muted > 0 || this.isInSubscriberMode)
+      return TASK
+    return plainSlotOf(entry, args)
+  }
+
+  private *answerSubscriber(entry: CommandEntry | null, args: Args): Task {
+    const { subscriptions, ctx } = this
+    if (entry?.route === 'subscription') yield* subscriptions.change(entry, args)
+    else if (entry !== null && entry.name !== 'ping') yield* refuse(ctx, whileSubscribed(entry.name))
+    else ctx.output.reply((yield* ask(ctx, args, THIS_SHARD, () => subscriptions.leg!)).reply)
+  }
+
+  private *taskFor(entry: CommandEntry | null, args: Args): Task {
+    const { ctx, transaction } = this
+    const { caching } = ctx
+    if (isFinal(entry)) this.startOver(entry!, args)
+    else if (this.isInSubscriberMode) yield* this.answerSubscriber(entry, args)
+    else if (transaction.isOpen || entry?.route === 'transaction') yield* transaction.serve(entry, args)
+    else if (plainSlotOf(entry, args) === TASK) yield* this.special(entry!, args)
+    else yield* this.plain(entry, args)
+    // CLIENT CACHING applies only to the next request or transaction.
+    if (ctx.caching === caching && !transaction.isOpen) ctx.caching = null
+  }
+
+  /**
+   * A request for one shard that cannot take the fast path, because it follows CLIENT CACHING or CLIENT REPLY
+   * has switched its reply off.
+   */
+  private *plain(entry: CommandEntry | null, args: Args): Task {
+    const { ctx } = this
+    const { taskReplies } = ctx.output
+    const prepare = (call: Call): Leg => {
+      taskReplies.allowStreaming({ calls: [call] })
+      const leg = ctx.legs.legFor(call)
+      if (entry !== null) this.prepareScript(leg, entry, args)
+      if (ctx.caching !== null) ctx.legs.send(leg, ctx.caching)
+      return leg
+    }
+    const { reply } = yield* ask(ctx, args, plainSlotOf(entry, args), prepare)
+    if (!taskReplies.isStreaming) ctx.output.reply(reply)
+  }
+
+  /** Chooses the task for a command by its route (`shared/command/route.ts`). */
+  private special(entry: CommandEntry, args: Args): Task {
+    const { ctx } = this
+    const { host, map } = ctx.shards
+    const copies = entry.route!.startsWith('split') ? 1 : map.owners.length
+    if (copies * weightOf(args) > taskMax(host.budget)) return refuse(ctx, tooLarge('request'))
+    switch (entry.route!.split(':')[0]) {
+      case 'setting':
+        return changeSetting(ctx, entry, args)
+      case 'subscription':
+        return this.subscriptions.change(entry, args)
+      case 'split':
+      case 'split-atomic':
+        return split(ctx, entry, args)
+      case 'shards':
+      case 'slots':
+        return needsOnlyOneShard(entry, args) ? infoOfOneShard(ctx, args) : toAllShards(ctx, entry, args)
+      case 'used':
+        return toUsedShards(ctx, entry, args)
+      default:
+        return refuse(ctx, aboutOneNode(entry))
+    }
+  }
+
+  /**
+   * Answers QUIT and RESET. RESET closes all legs, so the next request opens new ones in the default state.
+   */
+  private startOver({ name }: CommandEntry, args: Args): void {
+    const { legs, output, state } = this.ctx
+    output.release()
+    if (name === 'reset' && output.muted > 1) output.muted = 0
+    output.reply(name === 'quit' ? '+OK\r\n' : '+RESET\r\n')
+    if (name === 'quit') return this.ctx.close({ reason: 'client', trouble: '' })
+    // Another connection redirects its invalidations to this one, which on a single server outlasts RESET.
+    // Here the legs that receive them would be gone, and the client would keep stale keys without noticing.
+    if (state.isBound)
+      return this.ctx.close({ reason: 'state', trouble: 'RESET after tracking with REDIRECT' })
+    legs.dropAll()
+    state.apply(settingOf(args))
+    this.subscriptions.clear()
+    this.transaction.clear()
+  }
+}
+
+function isFinal(entry: CommandEntry | null): boolean {
+  return entry?.route === 'quit' || entry?.name === 'reset'
+}
+
+/** The size of a scatter-gather request for `GatherLimiter`: the keys of MGET, infinite for KEYS, else 0. */
+function gatheredKeys(entry: CommandEntry | null, { argc }: Args): number {
+  if (entry?.route === 'split:order') return argc - 1
+  return entry?.route === 'slots:concat' ? Number.POSITIVE_INFINITY : 0
+}
+
+/** Whether a scatter-gather request would have to wait for a shard that is down. */
+function wouldStall(map: SlotMap, entry: CommandEntry, args: Args): boolean {
+  if (map.owners.every(({ isHealthy }) => isHealthy)) return false
+  const keys = keysOf(entry, args)
+  return keys.length === 0 || keys.some(i => !map.owner(slotOfArgument(args, i))?.isHealthy)
+}
+
+/** The slot of a request by its route alone: a slot number, `ANY_SLOT` or `TASK`. */
+function plainSlotOf(entry: CommandEntry | null, args: Args): number {
+  switch (entry?.route ?? 'any') {
+    case 'keys':
+      return slotOfKeys(entry!, args)
+    case 'any':
+    case 'query:any':
+      return ANY_SLOT
+    case 'first':
+    case 'query:first':
+      return 0
+    case 'channel':
+      return slotOfArgument(args, 1)
+    case 'cursor':
+      return routedCursor(args) % SLOT_COUNT
+    default:
+      return args.argc === 2 && entry!.route!.startsWith('split') ? slotOfArgument(args, 1) : TASK
+  }
+}
+
+/**
+ * The error for a command about a single node. Client libraries probe with CLUSTER to learn whether they must
+ * route requests themselves, so that error begins as it does on a server without cluster mode.
+ */
+function aboutOneNode({ name }: CommandEntry): string {
+  const advice = `'${name}' is about one node. Send it to that; INFO CLUSTER lists the primaries`
+  return name.startsWith('cluster')
+    ? `ERR This instance has cluster support disabled: ${advice}`
+    : `ERR ${advice}`
+}
