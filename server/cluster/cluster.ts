@@ -14,7 +14,7 @@ import type { Options } from './core/options.ts'
 import { publish, sendHeartbeat } from './core/packets.ts'
 import { receive } from './core/receive.ts'
 import type { Request } from './core/requests.ts'
-import { type Action, ClusterState, Link, type Member } from './core/state.ts'
+import { type Action, ClusterState, type GossipNode, Link } from './core/state.ts'
 import { advanceTo, configure, type Event, step } from './core/step.ts'
 import { ID_LENGTH } from './names.ts'
 import { formatNodesFile, type NodesFile } from './nodes-file.ts'
@@ -28,7 +28,7 @@ const STRANGERS_MAX = 256
 export class Cluster {
   /** For reading: only `step` changes it. */
   readonly state: Readonly<ClusterState>
-  readonly topology: Topology<Member>
+  readonly topology: Topology<GossipNode>
   readonly bus: Bus
   /** Called after each step, outside a turn. */
   readonly onStep: (() => void)[] = []
@@ -138,20 +138,20 @@ export class Cluster {
     return this.world.now()
   }
 
-  node(id: string): Member | null {
+  node(id: string): GossipNode | null {
     return this.state.members.get(id) ?? null
   }
 
-  ranges(): readonly OwnedRange<Member>[] {
+  ranges(): readonly OwnedRange<GossipNode>[] {
     return this.topology.ranges()
   }
 
-  failureReports(node: Member): number {
+  failureReports(node: GossipNode): number {
     return failureReports(this.state, node)
   }
 
   /** The replication offset that a node has last reported. */
-  offsetOf(node: Member): number {
+  offsetOf(node: GossipNode): number {
     return node === this.state.myself ? this.state.facts.offset() : node.offset
   }
 
@@ -167,7 +167,7 @@ export class Cluster {
   }
 
   /** Lines of CLUSTER NODES, for a client with or without TLS, by IPv6 or not. */
-  describe(nodes: readonly Member[], tls: boolean, ipv6: boolean): string[] {
+  describe(nodes: readonly GossipNode[], tls: boolean, ipv6: boolean): string[] {
     advanceTo(this.state, this.world.now())
     return clusterNodes(this.state, nodes, tls, ipv6)
   }

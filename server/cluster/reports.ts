@@ -4,7 +4,7 @@ import { PACKET_TYPES } from './bus/packet.ts'
 import { NodeFlag } from './cluster-node.ts'
 import { nodeLines } from './core/describe.ts'
 import { isBusy } from './core/detection.ts'
-import type { ClusterState, Member } from './core/state.ts'
+import type { ClusterState, GossipNode } from './core/state.ts'
 import { formatNode } from './nodes-file.ts'
 
 type Field = [string, string | number | bigint]
@@ -13,8 +13,8 @@ export function clusterInfo(state: ClusterState, bus: Bus): string {
   const { myself, topology } = state
   const nodes = [...state.members.values()]
   const voters = state.voters()
-  const flagged = (among: Member[], flag: number): Member[] => among.filter(node => node.has(flag))
-  const slots = (owners: Member[]): number => owners.reduce((sum, { slotCount }) => sum + slotCount, 0)
+  const flagged = (among: GossipNode[], flag: number): GossipNode[] => among.filter(node => node.has(flag))
+  const slots = (owners: GossipNode[]): number => owners.reduce((sum, { slotCount }) => sum + slotCount, 0)
   const messages = (way: 'sent' | 'received'): Field[] => [
     ...PACKET_TYPES.filter(type => bus[way].has(type)).map(
       (type): Field => [`stats_messages_${type}_${way}`, bus[way].get(type)!],
@@ -67,7 +67,7 @@ function displaced(state: ClusterState): Field[] {
 
 export function clusterNodes(
   state: ClusterState,
-  nodes: readonly Member[],
+  nodes: readonly GossipNode[],
   tls: boolean,
   ipv6: boolean,
 ): string[] {

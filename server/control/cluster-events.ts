@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
-import type { Member } from '../cluster/core/state.ts'
+import type { GossipNode } from '../cluster/core/state.ts'
 import { addressOf, nameOf } from '../cluster/shown-names.ts'
 
 export const CLUSTER_LOOK_MS = 200
@@ -26,7 +26,7 @@ interface Known {
   name: string
   isSilent: boolean
   /** Whom it has followed since it last had slots. */
-  followed: Member | null
+  followed: GossipNode | null
   slots: number
   toldSlots: number
   steadyLooks: number
@@ -36,7 +36,7 @@ export class ClusterEvents {
   /** The oldest first. */
   readonly latest: ClusterEvent[] = []
   private readonly cluster: Cluster
-  private readonly known = new Map<Member, Known>()
+  private readonly known = new Map<GossipNode, Known>()
 
   constructor(cluster: Cluster) {
     this.cluster = cluster
@@ -67,7 +67,7 @@ export class ClusterEvents {
     for (const [node, known] of this.known) this.lookAtSlots(node, known)
   }
 
-  private lookAtPresence(node: Member, known: Known): void {
+  private lookAtPresence(node: GossipNode, known: Known): void {
     known.name = addressOf(node) || known.name
     if (this.cluster.node(node.id) !== node) {
       this.known.delete(node)
@@ -79,7 +79,7 @@ export class ClusterEvents {
     }
   }
 
-  private lookAtSlots(node: Member, known: Known): void {
+  private lookAtSlots(node: GossipNode, known: Known): void {
     const slots = node.slotCount
     known.steadyLooks = slots === known.slots ? known.steadyLooks + 1 : 0
     known.slots = slots

@@ -21,7 +21,7 @@ import { type Answer, Conversation } from '../../shared/io/net/conversation.ts'
 import { httpActor } from '../../shared/journal/entry.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
-import type { Member } from '../cluster/core/state.ts'
+import type { GossipNode } from '../cluster/core/state.ts'
 import type { ProxyRoll } from '../cluster/routing/proxy-roll.ts'
 import { nameOf } from '../cluster/shown-names.ts'
 import type { ServerJournal } from '../engine/journal.ts'
@@ -111,7 +111,7 @@ function reportOf(sampler: Sampler, name: string) {
   }
 }
 
-function sourceOf(peers: Peers, node: Member): Source {
+function sourceOf(peers: Peers, node: GossipNode): Source {
   const { ip, hostname, tcpPort, tlsPort } = node
   return {
     address: nameOf(node),
@@ -120,7 +120,7 @@ function sourceOf(peers: Peers, node: Member): Source {
   }
 }
 
-async function open(peers: Peers, node: Member, answerMs: number): Promise<Channel> {
+async function open(peers: Peers, node: GossipNode, answerMs: number): Promise<Channel> {
   const { cluster, store, internalClient } = peers
   if (node === cluster.topology.myself)
     return { ask: (...words) => runCommand(internalClient, ...words), close() {} }

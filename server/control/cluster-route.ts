@@ -4,7 +4,7 @@ import { flag, integer, list, orNull, shape, text, time } from '../../shared/con
 import { STATE } from '../../shared/control/api.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
-import type { Member } from '../cluster/core/state.ts'
+import type { GossipNode } from '../cluster/core/state.ts'
 import { addressOf } from '../cluster/shown-names.ts'
 import type { Subject } from '../info/subject.ts'
 import { type ClusterEvents, EVENT_KINDS } from './cluster-events.ts'
@@ -51,7 +51,7 @@ function clusterView(cluster: Cluster, { context, server }: Subject) {
   const { topology, state } = cluster
   const { myself } = topology
   const { quorum, slotMigrations } = context.node
-  const describe = (node: Member) => ({
+  const describe = (node: GossipNode) => ({
     id: node.id,
     address: addressOf(node),
     health: healthOf(node, myself),
@@ -64,7 +64,7 @@ function clusterView(cluster: Cluster, { context, server }: Subject) {
   )
   // A primary that has been replaced stays one until it returns.
   const byHeir = Map.groupBy(idle, node => owners.find(({ shardId }) => shardId === node.shardId))
-  const open = (from: Member, to: Member) => ({ slots: 1, from: from.id, to: to.id, state: null })
+  const open = (from: GossipNode, to: GossipNode) => ({ slots: 1, from: from.id, to: to.id, state: null })
   return {
     my_id: myself.id,
     serving: topology.isUp,
@@ -86,7 +86,7 @@ function clusterView(cluster: Cluster, { context, server }: Subject) {
   }
 }
 
-function healthOf(node: Member, myself: Member): string {
+function healthOf(node: GossipNode, myself: GossipNode): string {
   if (node.has(NodeFlag.fail)) return 'failed'
   if (node.has(NodeFlag.pfail)) return 'suspected'
   return node === myself || node.outbound?.isOpen ? 'online' : 'disconnected'

@@ -16,27 +16,27 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { NodeFlag } from '../cluster/cluster-node.ts'
 import { isEmptied, whereIs } from '../cluster/core/advice.ts'
 import { isBusy } from '../cluster/core/detection.ts'
-import type { Member } from '../cluster/core/state.ts'
+import type { GossipNode } from '../cluster/core/state.ts'
 import { nameOf } from '../cluster/shown-names.ts'
 
 export function clusterVerdict(
   { state, topology }: Cluster,
-  infoOf: (node: Member) => Fields | Error,
+  infoOf: (node: GossipNode) => Fields | Error,
   heardProxies: readonly HeardProxy[] = [],
 ): Verdict & Outlook {
   const { myself } = topology
   const nodes = [...state.members.values()].filter(node => !node.has(NodeFlag.handshake))
-  const heard = (node: Member): Heard<Fields> => ({
+  const heard = (node: GossipNode): Heard<Fields> => ({
     where: nameOf(node),
     aliases: [hostAndPort(node.ip, node.tcpPort || node.tlsPort)],
     answer: infoOf(node),
   })
-  const seen = (node: Member): Seen => ({
+  const seen = (node: GossipNode): Seen => ({
     isDown: node !== myself && (node.isFailing || !node.outbound?.isOpen),
     isBusy: isBusy(state, node),
     isLinked: null,
   })
-  const shardOf = (primary: Member): SeenShard => ({
+  const shardOf = (primary: GossipNode): SeenShard => ({
     slotCount: primary.slotCount,
     servers: [primary, ...primary.replicas].map(heard),
     primary: serverRow(heard(primary), seen(primary)),
@@ -46,17 +46,18 @@ export function clusterVerdict(
     givingUp: giveUpShards(whereIs(myself), [primary.id]),
     isEmptied: isEmptied(primary),
   })
-  const says = (node: Member, code: Code): boolean => {
+  const says = (node: GossipNode, code: Code): boolean => {
     const info = infoOf(node)
     return !(info instanceof Error) && reports(info, code)
   }
-  const isDown = (node: Member): boolean => (node === myself ? !topology.isUp : says(node, 'cluster-down'))
+  const isDown = (node: GossipNode): boolean =>
+    node === myself ? !topology.isUp : says(node, 'cluster-down')
   const open = nodes.filter(node => says(node, 'open-slots')).map(nameOf)
   const primaries = nodes.filter(node => node.isPrimary)
   const unassigned = SLOT_COUNT - primaries.reduce((sum, { slotCount }) => sum + slotCount, 0)
   const proxies = distinctProxies(heardProxies)
   const cluster = { shards: primaries.map(shardOf), down: nodes.filter(isDown).map(nameOf), proxies }
-  const idle = (node: Member): Problem =>
+  const idle = (node: GossipNode): Problem =>
     seen(node).isDown
       ? problem('replica-down', nameOf(node), `${nameOf(node)} is down, and has no slots.`)
       : problem('no-slots', nameOf(node), `The primary ${nameOf(node)} has no slots.`)

@@ -11,7 +11,7 @@
  * Our own links need no check: their addresses come from nodes.conf, an operator or an admitted peer.
  */
 import { NodeFlag } from '../cluster-node.ts'
-import type { ClusterState, Link, Member } from '../core/state.ts'
+import type { ClusterState, GossipNode, Link } from '../core/state.ts'
 import type { ClusterWorld } from '../world.ts'
 import { type Login, proofOf, proves } from './login.ts'
 import { type Header, type Heartbeat, HoldfastFlag, type Packet } from './packet.ts'
@@ -48,7 +48,7 @@ export class BusGuard {
   /** The challenge that each of our own links has got. */
   private readonly challenges = new WeakMap<Link, Buffer>()
   /** The nodes that cannot prove who they are. Not saved: after a start they answer again. */
-  private readonly unguarded = new WeakSet<Member>()
+  private readonly unguarded = new WeakSet<GossipNode>()
 
   constructor(state: ClusterState, world: ClusterWorld, gate: Gate) {
     this.state = state
@@ -99,19 +99,19 @@ export class BusGuard {
     this.applicants.delete(link)
   }
 
-  private known(id: string): Member | null {
+  private known(id: string): GossipNode | null {
     const node = this.state.members.get(id)
     return node === undefined || node.has(NodeFlag.myself | NodeFlag.handshake) ? null : node
   }
 
   /** Those that name that node. */
-  private applicantsOf({ id }: Member): [Link, Applicant][] {
+  private applicantsOf({ id }: GossipNode): [Link, Applicant][] {
     return [...this.applicants].filter(([, { greeting }]) => greeting.header.sender === id)
   }
 
   // As the listener -----------------------------------------------------------------------------------------
 
-  private classify(node: Member, header: Header): void {
+  private classify(node: GossipNode, header: Header): void {
     if (isGuarded(header)) return void this.unguarded.delete(node)
     if (!this.unguarded.has(node) && this.isOn) {
       this.world.log.notice(
@@ -124,7 +124,7 @@ export class BusGuard {
   }
 
   /** Whether a link without a proof may be that node's. It may have moved, but not while it is heard. */
-  private mayBe(node: Member, { peerIp }: Link): boolean {
+  private mayBe(node: GossipNode, { peerIp }: Link): boolean {
     if (!this.unguarded.has(node)) return false
     const { inbound, ip } = node
     if (inbound === null || peerIp === ip || peerIp === inbound.peerIp) return true
@@ -132,7 +132,7 @@ export class BusGuard {
   }
 
   /** The greeting names `node`, which may dial before we know it, or before it has answered us. */
-  private consider(link: Link, greeting: Heartbeat, node: Member | null): void {
+  private consider(link: Link, greeting: Heartbeat, node: GossipNode | null): void {
     const { header } = greeting
     const challenge = isGuarded(header) ? Buffer.from(this.world.random.hex(2 * DIGEST_BYTES), 'hex') : null
     this.applicants.set(link, { greeting, challenge, hasTried: false })
@@ -190,7 +190,7 @@ export class BusGuard {
    * Tells that node which of its inbound links is ours. If `inbound` is not its link, the voucher is of no
    * use to whoever gets it.
    */
-  private vouch({ outbound }: Member, inbound: Link): void {
+  private vouch({ outbound }: GossipNode, inbound: Link): void {
     const challenge = outbound === null || outbound.isAnswered ? undefined : this.challenges.get(outbound)
     if (challenge !== undefined) this.gate.say(inbound, { kind: 'voucher', digests: [challenge] })
   }

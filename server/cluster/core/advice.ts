@@ -5,7 +5,7 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { giveUpShards, hostAndPort, IF_GONE } from '../../../shared/replication/remedies.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import { type ClusterState, type Member, NEVER, type Place } from './state.ts'
+import { type ClusterState, type GossipNode, NEVER, type Place } from './state.ts'
 
 const LASTING_MS = 3000
 /** So many primaries are named by their addresses. */
@@ -27,8 +27,9 @@ export function whereIs({ ip, tcpPort, tlsPort }: Place): string {
 }
 
 /** Whether another node answers at the address of this primary, and of each of its silent replicas. */
-export function isEmptied(primary: Member): boolean {
-  const isDisplaced = (node: Member): boolean => node.displacedFrom !== null && node.has(NodeFlag.noAddress)
+export function isEmptied(primary: GossipNode): boolean {
+  const isDisplaced = (node: GossipNode): boolean =>
+    node.displacedFrom !== null && node.has(NodeFlag.noAddress)
   return isDisplaced(primary) && [...primary.replicas].every(node => isDisplaced(node) || !node.isFailing)
 }
 
@@ -53,7 +54,7 @@ function adviceOf(state: ClusterState): string {
   return `${unassigned} slots have no owner. If no node with their keys will return, run "${command}".`
 }
 
-function adviceOnLost(state: ClusterState, lost: readonly Member[]): string {
+function adviceOnLost(state: ClusterState, lost: readonly GossipNode[]): string {
   const here = whereIs(state.myself)
   const names = lost.slice(0, NAMED_MAX).map(node => (node.ip === '' ? node.id.slice(0, 8) : whereIs(node)))
   const who = `${names.join(', ')}${lost.length > NAMED_MAX ? ` and ${lost.length - NAMED_MAX} more` : ''}`

@@ -2,17 +2,17 @@
 import { NodeFlag } from '../cluster-node.ts'
 import type { NodeLine, NodesFile } from '../nodes-file.ts'
 import { registersOf } from './ownership/registers.ts'
-import { type ClusterState, type Member, NEVER } from './state.ts'
+import { type ClusterState, type GossipNode, NEVER } from './state.ts'
 
 /** A time of the core by the wall clock; 0 for none. */
 export function wallTime(state: ClusterState, time: number | null): number {
   return time === null || time === NEVER ? 0 : Math.round(state.facts.wallMs() - (state.now - time))
 }
 
-export function nodeLines(state: ClusterState, nodes: readonly Member[]): NodeLine[] {
+export function nodeLines(state: ClusterState, nodes: readonly GossipNode[]): NodeLine[] {
   const { myself, topology } = state
   const ranges = Map.groupBy(topology.ranges(), ({ owner }) => owner)
-  const moving = (node: Member, slots: Map<number, Member>): [number, string][] =>
+  const moving = (node: GossipNode, slots: Map<number, GossipNode>): [number, string][] =>
     node === myself ? [...slots].sort(([a], [b]) => a - b).map(([slot, { id }]) => [slot, id]) : []
   return nodes.map(node => ({
     id: node.id,

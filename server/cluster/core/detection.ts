@@ -10,7 +10,7 @@ import { NodeFlag } from '../cluster-node.ts'
 import { dueForLease } from './lease.ts'
 import { header, sendHeartbeat, tell } from './packets.ts'
 import { send } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState, GossipNode } from './state.ts'
 
 /** A restarted primary waits this long before it serves, to hear whether it has been replaced. */
 export const START_DELAY_MS = 2000
@@ -47,7 +47,7 @@ export function isPrimaryConfirmed({ myself: { primary }, facts }: ClusterState,
 }
 
 /** The node has sent a PONG on our link to it. */
-export function answered(state: ClusterState, node: Member): void {
+export function answered(state: ClusterState, node: GossipNode): void {
   if (node.isGone) node.returnedAt = state.now
   // The reports are about the outage that has just ended. Those that still hold come again.
   if (node.has(NodeFlag.pfail) || node.isGone) node.reports.clear()
@@ -65,7 +65,7 @@ export function noteBusy(state: ClusterState, id: string): void {
   if (node !== undefined) node.busyAt = node.dataReceived = state.now
 }
 
-export function isBusy({ now }: ClusterState, node: Member): boolean {
+export function isBusy({ now }: ClusterState, node: GossipNode): boolean {
   return node.busyAt === node.dataReceived && now - node.busyAt < BUSY_SHOWN_MS && !node.isFailing
 }
 
@@ -83,7 +83,7 @@ export function detectFailures(state: ClusterState): void {
   }
 }
 
-function isSilent({ now, options }: ClusterState, node: Member): boolean {
+function isSilent({ now, options }: ClusterState, node: GossipNode): boolean {
   return node.pingSent !== null && now - Math.max(node.pingSent, node.dataReceived) > options.nodeTimeout
 }
 
@@ -91,7 +91,7 @@ function isSilent({ now, options }: ClusterState, node: Member): boolean {
  * It has run, both its links have ended, and its address refuses us. That is acted on only if a failover can
  * follow: otherwise a quick restart is better not noticed.
  */
-function isDead(state: ClusterState, node: Member): boolean {
+function isDead(state: ClusterState, node: GossipNode): boolean {
   if (!node.isGone || node.inbound !== null || node.claim === null || !node.isVoter) return false
   if (!state.options.fastFailover || !state.isAllOurs()) return false
   const hasSuccessor = node.replicas.some(
@@ -103,32 +103,32 @@ function isDead(state: ClusterState, node: Member): boolean {
 }
 
 /** The voters that have lately said that the node is down, without ourselves. */
-export function failureReports({ now, options }: ClusterState, node: Member): number {
+export function failureReports({ now, options }: ClusterState, node: GossipNode): number {
   for (const [voter, at] of node.reports) {
     if (now - at > 2 * options.nodeTimeout || !voter.isVoter) node.reports.delete(voter)
   }
   return node.reports.size
 }
 
-function failIfAgreed(state: ClusterState, node: Member, quorum: number): void {
+function failIfAgreed(state: ClusterState, node: GossipNode, quorum: number): void {
   if (failureReports(state, node) + (state.myself.isVoter ? 1 : 0) < quorum) return
   state.log.notice(`Marking node ${node.title} as failing (quorum reached).`)
   markFailed(state, node)
   announceFailure(state, node)
 }
 
-export function markFailed(state: ClusterState, node: Member): void {
+export function markFailed(state: ClusterState, node: GossipNode): void {
   node.flags = (node.flags & ~NodeFlag.pfail) | NodeFlag.fail
   node.failedAt = state.now
 }
 
-export function announceFailure(state: ClusterState, node: Member): void {
+export function announceFailure(state: ClusterState, node: GossipNode): void {
   const packet = { type: 'fail', header: header(state), node: node.id } as const
   for (const peer of state.peers()) send(state, peer.outbound, packet)
 }
 
 /** A primary with slots stays failed for a while, so that its replicas can finish their election. */
-function clearIfBack(state: ClusterState, node: Member): void {
+function clearIfBack(state: ClusterState, node: GossipNode): void {
   const { now, options } = state
   const hasRestarted = node.returnedAt > node.failedAt - START_DELAY_MS && state.isAllOurs()
   const due = !node.isVoter

@@ -15,7 +15,7 @@ import { replacePrimary } from './ownership/leaders.ts'
 import { primaryOfShard } from './ownership/registers.ts'
 import { header, lacksRegisters, sendHeartbeat, tell } from './packets.ts'
 import { changed, saveMs, send } from './saving.ts'
-import type { ClusterState, Election, Link, Member } from './state.ts'
+import type { ClusterState, Election, GossipNode, Link } from './state.ts'
 
 /** The time for FAIL and the replicas' offsets to spread; a random time up to the same is added. */
 const DELAY_MS = 500
@@ -140,7 +140,7 @@ function turnOfShard(state: ClusterState): number {
   return failed.filter(({ id }) => id < state.myself.primary!.id).length / Math.max(1, failed.length)
 }
 
-function rivalsOf({ myself }: Readonly<ClusterState>): Member[] {
+function rivalsOf({ myself }: Readonly<ClusterState>): GossipNode[] {
   return (myself.primary?.replicas ?? []).filter(
     node => node !== myself && !node.isGone && !node.isFailing && !node.has(NodeFlag.noFailover),
   )
@@ -190,12 +190,12 @@ function ask(state: ClusterState, election: Election, cause: Cause): void {
   for (const peer of state.peers()) send(state, peer.outbound, packet)
 }
 
-export function countVote({ election }: ClusterState, voter: Member, { currentEpoch }: Header): void {
+export function countVote({ election }: ClusterState, voter: GossipNode, { currentEpoch }: Header): void {
   if (voter.isVoter && election?.round?.epoch === currentEpoch) election.round.votes.add(voter)
 }
 
 /** A replica asks for our vote. */
-export function vote(state: ClusterState, link: Link, candidate: Member, request: Header): void {
+export function vote(state: ClusterState, link: Link, candidate: GossipNode, request: Header): void {
   if (!state.myself.isVoter) return
   // The winner then knows what a majority knows, before it serves.
   if (lacksRegisters(state, candidate)) sendHeartbeat(state, link, 'pong')
@@ -208,7 +208,7 @@ export function vote(state: ClusterState, link: Link, candidate: Member, request
   state.log.notice(`Failover auth granted to ${candidate.title} for epoch ${state.currentEpoch}`)
 }
 
-function denialOf(state: ClusterState, link: Link, candidate: Member, request: Header): string | null {
+function denialOf(state: ClusterState, link: Link, candidate: GossipNode, request: Header): string | null {
   const { currentEpoch } = state
   const { primary } = candidate
   if (request.currentEpoch < currentEpoch)

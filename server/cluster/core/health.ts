@@ -2,7 +2,7 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import { START_DELAY_MS } from './detection.ts'
-import { type ClusterState, type Member, NEVER } from './state.ts'
+import { type ClusterState, type GossipNode, NEVER } from './state.ts'
 
 /** The bounds of the time for which a primary that was cut off listens before it serves again. */
 const REJOIN_DELAY_MS = { least: 500, most: 5000 }
@@ -33,7 +33,7 @@ export function updateHealth(state: ClusterState): void {
 }
 
 /** Departs from Redis, where a primary that restarts in a minority serves until the node timeout. */
-function isStarting(state: ClusterState, voters: readonly Member[], quorum: number): boolean {
+function isStarting(state: ClusterState, voters: readonly GossipNode[], quorum: number): boolean {
   if (state.startingAt === null) return false
   const heard = voters.filter(node => node === state.myself || node.pongReceived !== NEVER).length
   if (!state.facts.isLoaded()) state.startingAt = state.now

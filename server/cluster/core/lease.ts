@@ -7,7 +7,7 @@
  * be later than those of the others. Nothing is sent for the lease but PINGs.
  */
 import { NodeFlag } from '../cluster-node.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState, GossipNode } from './state.ts'
 
 /** The end of a lease is noticed only at the next tick. */
 const MARGIN_MS = 150
@@ -23,19 +23,19 @@ function needsLease(state: ClusterState): boolean {
 }
 
 /** The share of the lease time that has passed since that node last granted it. */
-function usedShare({ now, options }: ClusterState, node: Member): number {
+function usedShare({ now, options }: ClusterState, node: GossipNode): number {
   return (now - node.leasedAt) / (options.nodeTimeout - MARGIN_MS)
 }
 
 /** Those of the nodes that are to get a PING for the lease. */
-export function dueForLease(state: ClusterState, nodes: readonly Member[]): Member[] {
+export function dueForLease(state: ClusterState, nodes: readonly GossipNode[]): GossipNode[] {
   return needsLease(state) ? nodes.filter(node => node.isVoter && usedShare(state, node) > 0.5) : []
 }
 
 /** After each event. */
 export function checkLease(state: ClusterState): void {
   const { myself, topology } = state
-  const isBound = (node: Member): boolean => node === myself || usedShare(state, node) < 1
+  const isBound = (node: GossipNode): boolean => node === myself || usedShare(state, node) < 1
   const lacks = topology.isUp && needsLease(state) && state.voters().filter(isBound).length < state.quorum()
   if (lacks && !state.lacksLease) state.log.warning('Pausing writes: no majority of the primaries answers.')
   state.lacksLease = lacks

@@ -6,7 +6,7 @@
  */
 import { NodeFlag } from '../cluster-node.ts'
 import { sendHeartbeat } from './packets.ts'
-import { type ClusterState, Link, type Member } from './state.ts'
+import { type ClusterState, type GossipNode, Link } from './state.ts'
 
 const DIAL_TIMEOUT_MIN_MS = 1000
 const HANDSHAKE_MIN_MS = 1000
@@ -15,7 +15,7 @@ const RESOLVE_EVERY_MS = 1000
 /** How long a connection from a node that we do not know may be silent, at least. */
 const STRANGER_TIMEOUT_MIN_MS = 10_000
 
-export function dial(state: ClusterState, node: Member): void {
+export function dial(state: ClusterState, node: GossipNode): void {
   const { now } = state
   const hasAddress = !node.has(NodeFlag.noAddress)
   // From the first failure on, the node is as late as if it had got a PING.
@@ -66,7 +66,7 @@ function forget(state: ClusterState, link: Link): void {
 }
 
 /** An inbound link has brought a packet from `sender`; null if we do not know that node. */
-export function attribute(state: ClusterState, link: Link, sender: Member | null): void {
+export function attribute(state: ClusterState, link: Link, sender: GossipNode | null): void {
   if (link.node === sender) return
   if (link.node !== null) link.node.inbound = null
   link.node = sender

@@ -6,7 +6,7 @@ import { addMember, assignSlot, makeReplica, rename, slotsOf } from './members.t
 import { parseRegisters } from './ownership/registers.ts'
 import { greatest, takeSlots } from './ownership/slots.ts'
 import { changed } from './saving.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState, GossipNode } from './state.ts'
 
 /** Failures are not among them: they are detected anew. */
 const KEPT_FLAGS =
@@ -23,7 +23,7 @@ export function load(state: ClusterState, file: NodesFile): void {
   )
   const own = lines.find(({ flags }) => (flags & NodeFlag.myself) !== 0)!
   rename(state, myself, own.id)
-  const named = (id: string): Member =>
+  const named = (id: string): GossipNode =>
     state.members.get(id) ?? addMember(state, id, NodeFlag.primary | NodeFlag.noAddress)
   state.currentEpoch = file.currentEpoch
   state.lastVoteEpoch = file.lastVoteEpoch
@@ -63,7 +63,7 @@ function restoreRegisters(state: ClusterState, text: string): boolean {
   return true
 }
 
-function restore(state: ClusterState, node: Member, line: NodeLine): void {
+function restore(state: ClusterState, node: GossipNode, line: NodeLine): void {
   const { ip, tcpPort, tlsPort, busPort, hostname, humanName, configEpoch } = line
   Object.assign(node, { ip, tcpPort, tlsPort, busPort, hostname, humanName })
   node.flags = line.flags & KEPT_FLAGS

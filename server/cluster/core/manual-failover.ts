@@ -15,7 +15,7 @@ import { bumpEpoch } from './ownership/epochs.ts'
 import { replacePrimary } from './ownership/leaders.ts'
 import { header, sendHeartbeat } from './packets.ts'
 import { send } from './saving.ts'
-import { type ClusterState, type Member, NEVER } from './state.ts'
+import { type ClusterState, type GossipNode, NEVER } from './state.ts'
 
 /** After this, the replica's attempt has ended too. */
 const PAUSE_MARGIN_MS = 1000
@@ -53,7 +53,7 @@ export function failOver(state: ClusterState, mode: FailoverMode): string | null
 }
 
 /** MFSTART has arrived. */
-export function pauseFor(state: ClusterState, replica: Member): void {
+export function pauseFor(state: ClusterState, replica: GossipNode): void {
   if (replica.primary !== state.myself || !state.myself.isPrimary) return
   state.log.notice(`Manual failover requested by replica ${replica.title}.`)
   state.manual = {
@@ -107,7 +107,7 @@ export function advanceManualFailover(state: ClusterState): void {
  * The replica may have won without our knowledge, and would lack what we wrote from now on. Only its answer
  * on a new link is sure to be later than its attempt. A sync set loses no committed write in any case.
  */
-function awaitsOutcome(state: ClusterState, replica: Member, endedAt: number): boolean {
+function awaitsOutcome(state: ClusterState, replica: GossipNode, endedAt: number): boolean {
   // Its own packets keep a replica from failing, even if ours do not reach it.
   const isDeaf = state.now - Math.max(replica.pingSent ?? state.now, endedAt) > state.options.nodeTimeout
   const isLost = isDeaf || replica.isFailing || replica.isGone || state.members.get(replica.id) !== replica
@@ -117,7 +117,7 @@ function awaitsOutcome(state: ClusterState, replica: Member, endedAt: number): b
 }
 
 /** The replicas that would take over if we asked them, the best first. */
-export function successors({ myself, facts }: ClusterState): Member[] {
+export function successors({ myself, facts }: ClusterState): GossipNode[] {
   return myself.replicas
     .filter(node => node.claim?.holdfastFlags != null && node.outbound?.isAnswered)
     .filter(node => !node.isFailing && !node.has(NodeFlag.noFailover))
@@ -126,6 +126,6 @@ export function successors({ myself, facts }: ClusterState): Member[] {
 }
 
 /** Asks one of `successors` to begin a manual failover. */
-export function handOver(state: ClusterState, replica: Member): void {
+export function handOver(state: ClusterState, replica: GossipNode): void {
   sendHeartbeat(state, replica.outbound, 'ping', HoldfastFlag.takeOver)
 }

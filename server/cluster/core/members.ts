@@ -4,7 +4,7 @@ import { NodeFlag } from '../cluster-node.ts'
 import { ID_LENGTH } from '../names.ts'
 import { close } from './links.ts'
 import { changed } from './saving.ts'
-import { type ClusterState, Member, type Place } from './state.ts'
+import { type ClusterState, GossipNode, type Place } from './state.ts'
 
 /** No packet makes the table grow beyond this. */
 export const MEMBERS_MAX = 4096
@@ -18,8 +18,8 @@ export function placeOf(
   return { ip, tcpPort: options.tls ? otherPort : port, tlsPort: options.tls ? port : otherPort, busPort }
 }
 
-export function addMember(state: ClusterState, id: string, flags: number): Member {
-  const node = new Member(id, flags)
+export function addMember(state: ClusterState, id: string, flags: number): GossipNode {
+  const node = new GossipNode(id, flags)
   node.createdAt = state.now
   node.shardId = state.random.hex(ID_LENGTH)
   state.members.set(id, node)
@@ -35,14 +35,14 @@ export function startHandshake(state: ClusterState, place: Place, flags: number)
   Object.assign(addMember(state, state.random.hex(ID_LENGTH), NodeFlag.handshake | flags), place)
 }
 
-export function rename(state: ClusterState, node: Member, id: string): void {
+export function rename(state: ClusterState, node: GossipNode, id: string): void {
   state.members.delete(node.id)
   node.id = id
   state.members.set(id, node)
   changed(state)
 }
 
-export function removeMember(state: ClusterState, node: Member): void {
+export function removeMember(state: ClusterState, node: GossipNode): void {
   const { topology } = state
   releaseSlots(state, node)
   for (const [slot, other] of topology.migrating) if (other === node) topology.setMigrating(slot, null)
@@ -59,13 +59,13 @@ export function removeMember(state: ClusterState, node: Member): void {
 }
 
 /** Removes a node, and for `ms` does not believe gossip about it. */
-export function forgetMember(state: ClusterState, node: Member, ms: number): void {
+export function forgetMember(state: ClusterState, node: GossipNode, ms: number): void {
   state.banned.set(node.id, state.now + ms)
   removeMember(state, node)
 }
 
 /** The node is at this place. Unless `isVerified`, a link to another one is closed. */
-export function moveMember(state: ClusterState, node: Member, place: Place, isVerified = false): void {
+export function moveMember(state: ClusterState, node: GossipNode, place: Place, isVerified = false): void {
   const hasMoved = node.ip !== place.ip || node.busPort !== place.busPort || node.has(NodeFlag.noAddress)
   if (!hasMoved && node.tcpPort === place.tcpPort && node.tlsPort === place.tlsPort) return
   Object.assign(node, place)
@@ -76,13 +76,13 @@ export function moveMember(state: ClusterState, node: Member, place: Place, isVe
   changed(state)
 }
 
-export function assignSlot(state: ClusterState, slot: number, owner: Member | null): void {
+export function assignSlot(state: ClusterState, slot: number, owner: GossipNode | null): void {
   if (state.unclaimed.size > 0 && state.unclaimed.delete(slot)) state.bitmap = null
   state.topology.setOwner(slot, owner)
 }
 
 /** Also ends, or turns to the new owner, what SETSLOT has opened. */
-export function moveSlot(state: ClusterState, slot: number, owner: Member | null): void {
+export function moveSlot(state: ClusterState, slot: number, owner: GossipNode | null): void {
   const { topology, myself } = state
   const hasMoved = owner !== topology.owner(slot)
   assignSlot(state, slot, owner)
@@ -92,7 +92,7 @@ export function moveSlot(state: ClusterState, slot: number, owner: Member | null
   if (topology.importing.has(slot)) topology.setImporting(slot, isOurs ? null : owner)
 }
 
-export function setEpoch(state: ClusterState, node: Member, configEpoch: bigint): void {
+export function setEpoch(state: ClusterState, node: GossipNode, configEpoch: bigint): void {
   if (configEpoch === node.configEpoch) return
   node.configEpoch = configEpoch
   if (configEpoch > state.currentEpoch) state.currentEpoch = configEpoch
@@ -100,14 +100,14 @@ export function setEpoch(state: ClusterState, node: Member, configEpoch: bigint)
 }
 
 /** For a primary, with its replicas. */
-export function setShard(state: ClusterState, primary: Member, shardId: string): void {
+export function setShard(state: ClusterState, primary: GossipNode, shardId: string): void {
   if (primary.shardId === shardId) return
   for (const node of [primary, ...primary.replicas]) node.shardId = shardId
   state.hasNews ||= primary === (state.myself.primary ?? state.myself)
   changed(state)
 }
 
-export function slotsOf({ topology }: ClusterState, node: Member): number[] {
+export function slotsOf({ topology }: ClusterState, node: GossipNode): number[] {
   const slots: number[] = []
   for (const { owner, first, last } of node.slotCount === 0 ? [] : topology.ranges()) {
     if (owner === node) for (let slot = first; slot <= last; slot++) slots.push(slot)
@@ -115,7 +115,7 @@ export function slotsOf({ topology }: ClusterState, node: Member): number[] {
   return slots
 }
 
-export function releaseSlots(state: ClusterState, node: Member): void {
+export function releaseSlots(state: ClusterState, node: GossipNode): void {
   for (const slot of slotsOf(state, node)) assignSlot(state, slot, null)
 }
 
@@ -124,7 +124,7 @@ export function closeOpenSlots({ topology }: ClusterState): void {
   for (const slot of topology.importing.keys()) topology.setImporting(slot, null)
 }
 
-function leavePrimary(node: Member): void {
+function leavePrimary(node: GossipNode): void {
   const { primary } = node
   if (primary === null) return
   node.primary = null
@@ -132,7 +132,7 @@ function leavePrimary(node: Member): void {
   if (primary.replicas.length === 0) primary.flags &= ~NodeFlag.migrateTo
 }
 
-export function makePrimary(state: ClusterState, node: Member): void {
+export function makePrimary(state: ClusterState, node: GossipNode): void {
   if (node.isPrimary) return
   // It comes from a shard that was meant to have replicas.
   if (node.primary !== null) node.flags |= NodeFlag.migrateTo
@@ -142,7 +142,7 @@ export function makePrimary(state: ClusterState, node: Member): void {
 }
 
 /** `primary` is null if we do not know it. */
-export function makeReplica(state: ClusterState, node: Member, primary: Member | null): void {
+export function makeReplica(state: ClusterState, node: GossipNode, primary: GossipNode | null): void {
   if (node.isReplica && node.primary === primary) return
   releaseSlots(state, node)
   leavePrimary(node)
@@ -157,7 +157,7 @@ export function makeReplica(state: ClusterState, node: Member, primary: Member |
 }
 
 /** Makes us a replica of that node. */
-export function follow(state: ClusterState, primary: Member): void {
+export function follow(state: ClusterState, primary: GossipNode): void {
   closeOpenSlots(state)
   if (primary.shardId !== state.myself.shardId) state.hasForeignData = true
   const isRecorded = state.options.standing !== null && !state.facts.syncSet.governs

@@ -16,7 +16,7 @@ import { wallTime } from './describe.ts'
 import { openSlotsOf } from './open-slots.ts'
 import { digestOf, ownRegistersOf, registersOf } from './ownership/registers.ts'
 import { send } from './saving.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import type { ClusterState, GossipNode, Link } from './state.ts'
 
 const GOSSIP_MIN = 3
 /**
@@ -26,7 +26,7 @@ const GOSSIP_MIN = 3
 const INTRODUCED_MS = 1000
 
 /** The slots that a node claims, as far as we know. */
-export function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): Uint8Array {
+export function bitmapOf({ topology, unclaimed }: ClusterState, node: GossipNode): Uint8Array {
   const slots = new Uint8Array(BITMAP_BYTES)
   for (const { owner, first, last } of topology.ranges()) {
     if (owner !== node) continue
@@ -39,7 +39,10 @@ export function bitmapOf({ topology, unclaimed }: ClusterState, node: Member): U
   return slots
 }
 
-function portsOf({ options }: ClusterState, node: Member): Pick<Header, 'port' | 'otherPort' | 'busPort'> {
+function portsOf(
+  { options }: ClusterState,
+  node: GossipNode,
+): Pick<Header, 'port' | 'otherPort' | 'busPort'> {
   const { tcpPort, tlsPort, busPort } = node
   return { port: options.tls ? tlsPort : tcpPort, otherPort: options.tls ? tcpPort : tlsPort, busPort }
 }
@@ -106,18 +109,18 @@ export function sendHeartbeat(
 }
 
 /** Whether that node has the registers too, and may not have all that is in ours. */
-export function lacksRegisters(state: ClusterState, node: Member | null): boolean {
+export function lacksRegisters(state: ClusterState, node: GossipNode | null): boolean {
   const digest = node?.digest ?? Digest.none
   return state.usesRegisters && digest >= Digest.waiting && digest !== registersOf(state).digest
 }
 
 /** Tells these nodes our state, without asking for an answer. */
-export function tell(state: ClusterState, nodes: readonly Member[]): void {
+export function tell(state: ClusterState, nodes: readonly GossipNode[]): void {
   for (const node of nodes) sendHeartbeat(state, node.outbound, 'pong')
 }
 
 /** Tells the node at the other end, whose claim is out of date, what `owner` has. */
-export function sendUpdate(state: ClusterState, link: Link, owner: Member): void {
+export function sendUpdate(state: ClusterState, link: Link, owner: GossipNode): void {
   const { id, configEpoch } = owner
   send(state, link, {
     type: 'update',
@@ -129,9 +132,9 @@ export function sendUpdate(state: ClusterState, link: Link, owner: Member): void
 }
 
 /** A random choice of the other nodes, and all that are suspected. */
-function gossipFor(state: ClusterState, receiver: Member | null): Gossip[] {
-  const chosen: Member[] = []
-  const others: Member[] = []
+function gossipFor(state: ClusterState, receiver: GossipNode | null): Gossip[] {
+  const chosen: GossipNode[] = []
+  const others: GossipNode[] = []
   for (const node of state.peers()) {
     if (node === receiver) continue
     if (node.has(NodeFlag.pfail) || (node.has(NodeFlag.fail) && node.isVoter)) chosen.push(node)
@@ -151,7 +154,7 @@ function gossipFor(state: ClusterState, receiver: Member | null): Gossip[] {
   }))
 }
 
-function extensionsFor({ myself, banned, now }: ClusterState, receiver: Member | null): Extensions {
+function extensionsFor({ myself, banned, now }: ClusterState, receiver: GossipNode | null): Extensions {
   const extensions: Extensions = {}
   if (myself.hostname !== '') extensions.hostname = myself.hostname
   if (receiver === null || !receiver.readsExtensions) return extensions
@@ -172,7 +175,7 @@ function extensionsFor({ myself, banned, now }: ClusterState, receiver: Member |
   return extensions
 }
 
-function can({ claim }: Member, capability: number): boolean {
+function can({ claim }: GossipNode, capability: number): boolean {
   return claim !== null && (claim.flags & capability) !== 0
 }
 

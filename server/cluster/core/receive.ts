@@ -31,14 +31,14 @@ import { sendHeartbeat } from './packets.ts'
 import { remind } from './reminders.ts'
 import { hearRole } from './roles.ts'
 import { changed } from './saving.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import type { ClusterState, GossipNode, Link } from './state.ts'
 import { hearStrays } from './strays.ts'
 
 /** A ban that we hear of lasts no longer than a day. */
 const BAN_MAX_S = 86_400
 
 /** Returns the sender, or null if it is not a node that we know. */
-export function receive(state: ClusterState, link: Link, packet: Packet): Member | null {
+export function receive(state: ClusterState, link: Link, packet: Packet): GossipNode | null {
   const { header } = packet
   link.lastPacketAt = state.now
   const sender = identify(state, link, packet)
@@ -58,12 +58,12 @@ export function receive(state: ClusterState, link: Link, packet: Packet): Member
   return sender
 }
 
-function known(state: ClusterState, id: string): Member | null {
+function known(state: ClusterState, id: string): GossipNode | null {
   const node = state.members.get(id)
   return node === undefined || node.has(NodeFlag.myself | NodeFlag.handshake) ? null : node
 }
 
-function identify(state: ClusterState, link: Link, packet: Packet): Member | null {
+function identify(state: ClusterState, link: Link, packet: Packet): GossipNode | null {
   const { header } = packet
   if (link.isInbound) {
     link.senderId = header?.sender ?? link.senderId
@@ -79,7 +79,12 @@ function identify(state: ClusterState, link: Link, packet: Packet): Member | nul
   return null
 }
 
-function finishHandshake(state: ClusterState, link: Link, node: Member, header: Header): Member | null {
+function finishHandshake(
+  state: ClusterState,
+  link: Link,
+  node: GossipNode,
+  header: Header,
+): GossipNode | null {
   if (state.members.has(header.sender)) {
     const same = known(state, header.sender)
     if (same !== null) moveMember(state, same, placeOf(state, header.ip || link.peerIp, header))
@@ -95,7 +100,7 @@ function finishHandshake(state: ClusterState, link: Link, node: Member, header: 
 }
 
 /** Another node answers where `node` was. */
-function loseAddress(state: ClusterState, link: Link, node: Member, otherId: string): void {
+function loseAddress(state: ClusterState, link: Link, node: GossipNode, otherId: string): void {
   close(state, link)
   if (link.isByName) return
   state.log.notice(`Node ${node.title} is no longer at ${node.ip}:${node.busPort}, where ${otherId} answers.`)
@@ -109,7 +114,7 @@ function loseAddress(state: ClusterState, link: Link, node: Member, otherId: str
   changed(state)
 }
 
-function hearRequest(state: ClusterState, link: Link, sender: Member, packet: Packet): void {
+function hearRequest(state: ClusterState, link: Link, sender: GossipNode, packet: Packet): void {
   switch (packet.type) {
     case 'fail': {
       const node = known(state, packet.node)
@@ -132,7 +137,7 @@ function hearRequest(state: ClusterState, link: Link, sender: Member, packet: Pa
   }
 }
 
-function hearHeartbeat(state: ClusterState, link: Link, sender: Member | null, packet: Heartbeat): void {
+function hearHeartbeat(state: ClusterState, link: Link, sender: GossipNode | null, packet: Heartbeat): void {
   const { type, header } = packet
   const place = placeOf(state, header.ip || link.peerIp, header)
   if (type !== 'pong') learnOwnIp(state, link, type === 'meet' || (sender !== null && !state.knowsOwnIp))
@@ -186,7 +191,7 @@ function learnOwnIp(state: ClusterState, link: Link, isTrusted: boolean): void {
   changed(state)
 }
 
-function hearGossip(state: ClusterState, sender: Member, entry: Gossip): void {
+function hearGossip(state: ClusterState, sender: GossipNode, entry: Gossip): void {
   const hasAddress = (entry.flags & (NodeFlag.noAddress | NodeFlag.handshake)) === 0 && entry.ip !== ''
   const isFailing = (entry.flags & (NodeFlag.pfail | NodeFlag.fail)) !== 0
   const node = known(state, entry.id)
@@ -210,7 +215,12 @@ function hearGossip(state: ClusterState, sender: Member, entry: Gossip): void {
   changed(state)
 }
 
-function hearExtensions(state: ClusterState, sender: Member, header: Header, extensions: Extensions): void {
+function hearExtensions(
+  state: ClusterState,
+  sender: GossipNode,
+  header: Header,
+  extensions: Extensions,
+): void {
   const { hostname = '', humanName = '', shardId, forgotten = [] } = extensions
   sender.readsExtensions = shardId !== undefined || (header.flags & Capability.extensions) !== 0
   // A node sends no extensions until it knows that we read them; then the shard's ID is always among them.

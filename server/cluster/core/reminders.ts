@@ -8,7 +8,7 @@ import { formatNodesFile, type NodeLine, type NodesFile } from '../nodes-file.ts
 import { nodesFile } from './describe.ts'
 import { header } from './packets.ts'
 import { send } from './saving.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import type { ClusterState, GossipNode, Link } from './state.ts'
 
 /** The node may have voted in epochs that no caller has heard of, and must not vote in them again. */
 const SKIPPED_EPOCHS = 1000n
@@ -18,14 +18,14 @@ export function remind(state: ClusterState, link: Link): void {
   const node = link.node!
   const isKnown =
     !node.has(NodeFlag.handshake) && !node.isHearsay && (node.isPrimary || node.primary !== null)
-  const hasItsName = (other: Member): boolean =>
+  const hasItsName = (other: GossipNode): boolean =>
     other !== node && other.hostname === node.hostname && other.busPort === node.busPort
   if (!isKnown || (node.has(NodeFlag.noAddress) && state.peers().some(hasItsName))) return
   const reminder = formatNodesFile(fileOf(state, node), state.options.tls)
   send(state, link, { type: 'pong', header: header(state), gossip: [], extensions: { reminder } })
 }
 
-function fileOf(state: ClusterState, node: Member): NodesFile {
+function fileOf(state: ClusterState, node: GossipNode): NodesFile {
   const file = nodesFile(state)
   const ours = ownLine(file)
   const { id: shard } = state.myself.primary ?? state.myself

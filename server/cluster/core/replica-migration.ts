@@ -1,19 +1,19 @@
 /** A shard that has lost all its replicas gets one from a shard that can spare it. */
 import { NodeFlag } from '../cluster-node.ts'
 import { follow } from './members.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState, GossipNode } from './state.ts'
 
 /** After a failover, the other replicas need time to follow the winner. */
 const ORPHANED_MS = 5000
 
-function workingReplicas(primary: Member): Member[] {
+function workingReplicas(primary: GossipNode): GossipNode[] {
   return primary.replicas.filter(node => !node.has(NodeFlag.fail))
 }
 
 /** At each tick. Every replica applies the same rule, so only one moves. */
 export function migrateIfNeeded(state: ClusterState): void {
   const { myself, options, now } = state
-  let orphan: Member | null = null
+  let orphan: GossipNode | null = null
   for (const node of state.peers()) {
     const lacks = node.isVoter && node.has(NodeFlag.migrateTo) && workingReplicas(node).length === 0
     node.orphanedAt = lacks && !node.has(NodeFlag.fail) ? (node.orphanedAt ?? now) : null

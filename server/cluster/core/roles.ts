@@ -6,9 +6,9 @@ import { resolveCollision } from './ownership/epochs.ts'
 import { primaryOfShard } from './ownership/registers.ts'
 import { route } from './ownership/slots.ts'
 import { bitmapOf, sendHeartbeat } from './packets.ts'
-import type { ClusterState, Link, Member } from './state.ts'
+import type { ClusterState, GossipNode, Link } from './state.ts'
 
-export function hearRole(state: ClusterState, link: Link, sender: Member, header: Header): void {
+export function hearRole(state: ClusterState, link: Link, sender: GossipNode, header: Header): void {
   if (isOvertaken(state, link, sender, header)) return
   // Most heartbeats repeat the last, and a look at all their slots would be most of the bus's work.
   const isKnown = sender.agreedAt === state.saving.latest && isSame(sender.claim!, header)
@@ -34,7 +34,7 @@ function isSame(a: Header, b: Header): boolean {
  * A node's packets arrive on two links, so an old header may come after a new one. Where that is possible we
  * do not believe it, and ask.
  */
-function isOvertaken(state: ClusterState, link: Link, sender: Member, header: Header): boolean {
+function isOvertaken(state: ClusterState, link: Link, sender: GossipNode, header: Header): boolean {
   const { claim, inbound, outbound } = sender
   const lagged = link.lags
   link.lags = false
@@ -51,7 +51,7 @@ function isOvertaken(state: ClusterState, link: Link, sender: Member, header: He
   return false
 }
 
-function hearReplica(state: ClusterState, sender: Member, header: Header): void {
+function hearReplica(state: ClusterState, sender: GossipNode, header: Header): void {
   const { myself } = state
   const named = state.members.get(header.primary!) ?? null
   const primary = named === sender ? null : named

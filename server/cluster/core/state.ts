@@ -19,10 +19,10 @@ const CHALLENGE_MS = 2000
 
 export type Place = Pick<ClusterNode, 'ip' | 'tcpPort' | 'tlsPort' | 'busPort'>
 
-/** A node, with what the bus knows of it. */
-export class Member extends ClusterNode {
-  declare primary: Member | null
-  declare replicas: readonly Member[]
+/** A node of the cluster, with the state that the bus keeps about it: links, pings and failure reports. */
+export class GossipNode extends ClusterNode {
+  declare primary: GossipNode | null
+  declare replicas: readonly GossipNode[]
   createdAt = NEVER
   /** We have sent it MEET, and it has not shown that it knows us: when to send that again. */
   meetAgainAt: number | null = null
@@ -65,9 +65,9 @@ export class Member extends ClusterNode {
   displacedFrom: Place | null = null
   failedAt = NEVER
   /** The primaries that say that it is down, and when they last did. */
-  readonly reports = new Map<Member, number>()
+  readonly reports = new Map<GossipNode, number>()
   /** The last of its replicas that we voted for. */
-  vote: { readonly replica: Member; readonly at: number } | null = null
+  vote: { readonly replica: GossipNode; readonly at: number } | null = null
   /** Since when it has had slots and no working replica. */
   orphanedAt: number | null = null
 
@@ -107,7 +107,7 @@ export class Link {
   readonly isInbound: boolean
   readonly createdAt: number
   /** Null while an inbound link has brought nothing from a node that we know. */
-  node: Member | null
+  node: GossipNode | null
   isOpen: boolean
   /** The IP addresses of its ends, once it is open. */
   peerIp = ''
@@ -128,7 +128,7 @@ export class Link {
   askedAt = NEVER
   lastPacketAt: number
 
-  constructor(node: Member | null, now: number) {
+  constructor(node: GossipNode | null, now: number) {
     this.isInbound = node === null
     this.isOpen = this.isInbound
     this.node = node
@@ -214,12 +214,12 @@ export interface Election {
   readonly dueAt: number
   readonly attempt: number
   /** Null until we have asked. */
-  round: { readonly epoch: bigint; readonly askedAt: number; readonly votes: Set<Member> } | null
+  round: { readonly epoch: bigint; readonly askedAt: number; readonly votes: Set<GossipNode> } | null
 }
 
 /** A manual failover, on the primary or on the replica. */
 type ManualFailover =
-  | { readonly replica: Member; readonly link: Link | null; readonly endsAt: number; toldAt: number }
+  | { readonly replica: GossipNode; readonly link: Link | null; readonly endsAt: number; toldAt: number }
   | { readonly replica: null; readonly endsAt: number; primaryOffset: number | null; mayStart: boolean }
 
 /** Each change that belongs in nodes.conf has a number; see `saving.ts`. */
@@ -252,10 +252,10 @@ export class ClusterState {
   readonly facts: Facts
   readonly random: Random
   readonly log: Log
-  readonly myself: Member
-  readonly topology: Topology<Member>
+  readonly myself: GossipNode
+  readonly topology: Topology<GossipNode>
   /** By ID, with ourselves. */
-  readonly members = new Map<string, Member>()
+  readonly members = new Map<string, GossipNode>()
   readonly links = new Set<Link>()
   /** The IDs of forgotten nodes, and until when gossip must not bring them back. */
   readonly banned = new Map<string, number>()
@@ -314,7 +314,7 @@ export class ClusterState {
   /** The text and the digest of the registers, as of that change. */
   knownRegisters: { readonly at: number; readonly text: string; readonly digest: number } | null = null
   /** The slots in our last header, and what they were made from. */
-  bitmap: { readonly of: Member; readonly version: number; readonly slots: Uint8Array } | null = null
+  bitmap: { readonly of: GossipNode; readonly version: number; readonly slots: Uint8Array } | null = null
 
   constructor(id: string, options: Options, { topology, facts, random, log }: Surroundings, now: number) {
     this.facts = facts
@@ -322,24 +322,24 @@ export class ClusterState {
     this.log = log
     this.options = options
     this.now = now
-    this.myself = new Member(id, NodeFlag.myself | NodeFlag.primary)
+    this.myself = new GossipNode(id, NodeFlag.myself | NodeFlag.primary)
     this.myself.shardId = random.hex(40)
     this.myself.setTerm(0n)
     this.members.set(id, this.myself)
     topology.myself = this.myself
-    this.topology = topology as Topology<Member>
+    this.topology = topology as Topology<GossipNode>
   }
 
   /** The other nodes whose IDs we know. */
-  peers(): Member[] {
-    const peers: Member[] = []
+  peers(): GossipNode[] {
+    const peers: GossipNode[] = []
     for (const node of this.members.values())
       if (!node.has(NodeFlag.myself | NodeFlag.handshake)) peers.push(node)
     return peers
   }
 
-  voters(): Member[] {
-    const voters: Member[] = []
+  voters(): GossipNode[] {
+    const voters: GossipNode[] = []
     for (const node of this.members.values()) if (node.isVoter) voters.push(node)
     return voters
   }

@@ -12,7 +12,7 @@
 import { type Extensions, HoldfastFlag } from '../bus/packet.ts'
 import { formatRanges, parseRanges } from '../slot-ranges.ts'
 import { primaryOfShard } from './ownership/registers.ts'
-import type { ClusterState, Member } from './state.ts'
+import type { ClusterState, GossipNode } from './state.ts'
 
 /** Stands before the ranges. */
 const TENTATIVE = '?'
@@ -34,7 +34,7 @@ export function findStrays(state: ClusterState): void {
   state.arriving.own = formatRanges(myself.isPrimary ? facts.arrivingSlots() : [])
 }
 
-export function hearStrays(state: ClusterState, sender: Member, extensions: Extensions): void {
+export function hearStrays(state: ClusterState, sender: GossipNode, extensions: Extensions): void {
   const { arriving, facts, strayFreeIn, strays } = state
   const { strays: text } = extensions
   if (extensions.arriving === undefined) arriving.told.delete(sender.id)
@@ -53,7 +53,7 @@ export function applyStrays(state: ClusterState): void {
   const counting = [...strays.told].filter(([id, text]) => counts(state, members.get(id)!, text))
   if (String(counting) === strays.applied) return
   strays.applied = String(counting)
-  const holders = new Map<number, Member[]>()
+  const holders = new Map<number, GossipNode[]>()
   for (const [id, text] of counting)
     for (const slot of parseRanges(text.replace(TENTATIVE, '')) ?? [])
       holders.set(slot, [...(holders.get(slot) ?? []), members.get(id)!])
@@ -73,7 +73,7 @@ function applyArriving(state: ClusterState): void {
   topology.setArrivingElsewhere(new Set(slots))
 }
 
-function counts(state: ClusterState, holder: Member, text: string): boolean {
+function counts(state: ClusterState, holder: GossipNode, text: string): boolean {
   if (holder.isFailing || holder.shardId === state.myself.shardId) return false
   if (!text.startsWith(TENTATIVE)) return true
   const { generation } = state.facts.syncSet
@@ -83,6 +83,6 @@ function counts(state: ClusterState, holder: Member, text: string): boolean {
   return primary === holder || primary.isFailing || !isInCharge(primary)
 }
 
-function isInCharge({ claim, hasSyncSet, isPrimary }: Member): boolean {
+function isInCharge({ claim, hasSyncSet, isPrimary }: GossipNode): boolean {
   return isPrimary && hasSyncSet && (claim!.holdfastFlags! & HoldfastFlag.unrecorded) === 0
 }

@@ -5,20 +5,20 @@
  */
 import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'
-import type { Link, Member } from '../core/state.ts'
+import type { GossipNode, Link } from '../core/state.ts'
 
 /** More than the time between two calls. */
 const REVIEW_MS = 1000
 
 /** After a MEET, the link on which that came belongs to no node until its next packet. */
-function linkOf({ state }: Cluster, { id, inbound, isFailing }: Member): Link | null {
+function linkOf({ state }: Cluster, { id, inbound, isFailing }: GossipNode): Link | null {
   return isFailing ? null : (inbound ?? state.links.values().find(({ senderId }) => senderId === id) ?? null)
 }
 
 /** Returns a listener for the cron, which then ends the connections of such subscribers. */
 export function watchForLostMessages({ clients }: Server, cluster: Cluster): () => void {
   /** A former primary stays until it has been heard again. */
-  const senders = new Map<Member, { readonly link: Link | null; readonly ledAt: number }>()
+  const senders = new Map<GossipNode, { readonly link: Link | null; readonly ledAt: number }>()
   return () => {
     let isLost = false
     for (const [node, { ledAt, link }] of senders) {

@@ -8,7 +8,7 @@ import type { ClusterView, NodeView, ShardView } from '../../../shared/resp/prox
 import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'
 import { NodeFlag } from '../cluster-node.ts'
-import type { Member } from '../core/state.ts'
+import type { GossipNode } from '../core/state.ts'
 import { ProxyRoll } from './proxy-roll.ts'
 
 export class ProxyViews {
@@ -57,8 +57,8 @@ export class ProxyViews {
     const { host, runId, settings, store } = this.server
     const { members, myself, options } = this.cluster.state
     const ranges = Map.groupBy(this.cluster.ranges(), ({ owner }) => owner)
-    const isKnown = (node: Member): boolean => node.isPrimary && !node.has(NodeFlag.handshake)
-    const shardOf = (primary: Member): ShardView => ({
+    const isKnown = (node: GossipNode): boolean => node.isPrimary && !node.has(NodeFlag.handshake)
+    const shardOf = (primary: GossipNode): ShardView => ({
       id: primary.shardId,
       term: Number(primary.term < 0n ? primary.configEpoch : primary.term),
       isDown: primary.isFailing,
@@ -82,6 +82,6 @@ export class ProxyViews {
 }
 
 /** At the address where the other nodes reach it. */
-function nodeOf({ id, ip, tcpPort, tlsPort }: Member): NodeView {
+function nodeOf({ id, ip, tcpPort, tlsPort }: GossipNode): NodeView {
   return { id, host: ip, port: tcpPort, tlsPort }
 }

@@ -4,18 +4,18 @@ import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
-import type { Member } from '../../cluster/core/state.ts'
+import type { GossipNode } from '../../cluster/core/state.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { readId } from './subcommand.ts'
 
 /** Null after an error reply. */
-function readNode(reply: ReplyWriter, args: Args, cluster: Cluster): Member | null {
+function readNode(reply: ReplyWriter, args: Args, cluster: Cluster): GossipNode | null {
   const node = cluster.node(readId(args, 2))
   if (node === null) reply.error(`ERR Unknown node ${readId(args, 2)}`)
   return node
 }
 
-function lines({ server, client }: NodeContext, cluster: Cluster, nodes: readonly Member[]): string[] {
+function lines({ server, client }: NodeContext, cluster: Cluster, nodes: readonly GossipNode[]): string[] {
   return cluster.describe(nodes, usesTls(server.store, client), usesIpv6(client))
 }
 
@@ -116,7 +116,7 @@ export function replyShards({ reply, client }: NodeContext, _: Args, cluster: Cl
   }
 }
 
-function healthOf(cluster: Cluster, node: Member): 'fail' | 'loading' | 'online' {
+function healthOf(cluster: Cluster, node: GossipNode): 'fail' | 'loading' | 'online' {
   if (node.has(NodeFlag.fail)) return 'fail'
   return node.isReplica && cluster.offsetOf(node) === 0 ? 'loading' : 'online'
 }

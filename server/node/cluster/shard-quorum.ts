@@ -16,7 +16,7 @@ import { headStartMs } from '../../cluster/core/election.ts'
 import { primaryOfShard } from '../../cluster/core/ownership/registers.ts'
 import { isSameRecord, keptSlots, recordOf, succeed } from '../../cluster/core/ownership/shard-record.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
-import type { ClusterState, Member, SyncSetFacts } from '../../cluster/core/state.ts'
+import type { ClusterState, GossipNode, SyncSetFacts } from '../../cluster/core/state.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Leader } from '../../quorum/core/leader.ts'
 import { FOREIGN } from '../../quorum/founding.ts'
@@ -177,7 +177,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   knownServers(): number {
     const { myself } = this.state
     const isEmpty = this.engine.server.keyspace.keys() === 0
-    const mayHaveData = (node: Member): boolean => node.hasSyncSet || (isEmpty && node.claim === null)
+    const mayHaveData = (node: GossipNode): boolean => node.hasSyncSet || (isEmpty && node.claim === null)
     const others = this.state.peers().filter(node => node.shardId === myself.shardId)
     return others.some(mayHaveData) ? 1 + others.length : 1
   }
@@ -222,7 +222,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   // Following the sync set ----------------------------------------------------------------------------------
 
-  private get leaderNode(): Member | undefined {
+  private get leaderNode(): GossipNode | undefined {
     const { core, set } = this.quorum
     return core.follower.term === null ? undefined : this.state.members.get(set?.shard?.node ?? '')
   }
@@ -231,11 +231,11 @@ export class ShardQuorum implements Shard, SyncSetFacts {
    * For a node that is yet to join: the primary that has replaced ours, or us. Claims do not lead there if
    * the last slot that we knew has gone to another shard.
    */
-  private get successor(): Member | undefined {
+  private get successor(): GossipNode | undefined {
     const { myself } = this.state
     const ours = myself.primary ?? myself
     if (!this.keepsShard || ours.slotCount > 0) return undefined
-    const isLater = (node: Member): boolean => ours === myself || node.configEpoch > ours.configEpoch
+    const isLater = (node: GossipNode): boolean => ours === myself || node.configEpoch > ours.configEpoch
     return this.state
       .peers()
       .filter(node => node.isPrimary && node.hasSyncSet && !node.isFailing)
@@ -243,7 +243,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   /** The leader, if it is established and the bus does not have us as its replica. */
-  private get unfollowed(): Member | null {
+  private get unfollowed(): GossipNode | null {
     const node = this.governs ? this.leaderNode : this.successor
     const { myself } = this.state
     return node?.isPrimary && node !== myself && node !== myself.primary ? node : null
@@ -293,7 +293,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (!this.isEstablished) return
     const { myself } = state
     // A node of our shard with a newer claim has no sync set, or has lost it.
-    const isRival = (node: Member): boolean =>
+    const isRival = (node: GossipNode): boolean =>
       node.isPrimary && node.shardId === myself.shardId && node.configEpoch >= myself.configEpoch
     const isOutbid = !state.usesRegisters && myself.isVoter && state.peers().some(isRival)
     if (isOutbid && this.mayTakeEpoch()) cluster.request('bumpEpoch')
@@ -396,7 +396,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     }
   }
 
-  private portOf({ tcpPort, tlsPort }: Member): number {
+  private portOf({ tcpPort, tlsPort }: GossipNode): number {
     return this.engine.server.store.bool('tls-replication') ? tlsPort : tcpPort
   }
 }

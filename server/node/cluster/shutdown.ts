@@ -6,7 +6,7 @@
 import type { Cluster } from '../../cluster/cluster.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
 import { successors } from '../../cluster/core/manual-failover.ts'
-import type { Member } from '../../cluster/core/state.ts'
+import type { GossipNode } from '../../cluster/core/state.ts'
 import type { ReplicaPeer } from '../../replication/replica-peer.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -22,7 +22,7 @@ const REDIRECT_MS = 200
 function* askInTurn(
   cluster: Cluster,
   turns: Turns,
-  fit: () => Member[],
+  fit: () => GossipNode[],
   isOver: () => boolean,
   timeoutMs: number,
 ): Task {
@@ -35,7 +35,7 @@ function* askInTurn(
   }
 }
 
-function isSame(node: Member, { ip, port }: ReplicaPeer): boolean {
+function isSame(node: GossipNode, { ip, port }: ReplicaPeer): boolean {
   return ip === node.ip && (port === node.tcpPort || port === node.tlsPort)
 }
 
@@ -56,8 +56,8 @@ export function handOverInCluster(cluster: Cluster, replication: Replication, tu
       const successor = replicas.find(peer => !barred.some(node => isSame(node, peer)))
       return successor === undefined ? null : resignFor(successor, timeoutMs)
     }
-    const isMeant = (node: Member): boolean => replicas.some(peer => isSame(node, peer))
-    const fit = (): Member[] => {
+    const isMeant = (node: GossipNode): boolean => replicas.some(peer => isSame(node, peer))
+    const fit = (): GossipNode[] => {
       const all = successors(state)
       return state.myself.replicas.some(isMeant) ? all.filter(isMeant) : all
     }

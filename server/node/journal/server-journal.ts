@@ -19,7 +19,7 @@ import {
 } from '../../../shared/journal/sightings.ts'
 import { hostAndPort } from '../../../shared/replication/remedies.ts'
 import { NodeFlag } from '../../cluster/cluster-node.ts'
-import type { Member } from '../../cluster/core/state.ts'
+import type { GossipNode } from '../../cluster/core/state.ts'
 import { addressOf, nameOf } from '../../cluster/shown-names.ts'
 import { Subject } from '../../info/subject.ts'
 import { Changes, type Node } from './changes.ts'
@@ -72,8 +72,8 @@ function ownAddress({ cluster, deployment, quorum: { self }, server }: Node, hos
 }
 
 /** This node of a cluster and those that answer it, by ID. */
-function ringOf({ cluster }: Node): Member[] {
-  const answers = (each: Member) =>
+function ringOf({ cluster }: Node): GossipNode[] {
+  const answers = (each: GossipNode) =>
     each.outbound?.isAnswered && !each.isFailing && !each.has(NodeFlag.handshake)
   return [...(cluster?.state.members.values() ?? [])]
     .filter(each => each === cluster!.state.myself || answers(each))
@@ -105,7 +105,7 @@ function lookAt(node: Node, self: string, own: readonly Sighting[]): Look {
   const { cluster, deployment, quorum } = node
   const nodes = [...(cluster?.state.members.values() ?? [])]
   const shard = cluster?.state.myself.shardId
-  const isSpareElsewhere = (each: Member): boolean => each.shardId !== shard && each.slotCount === 0
+  const isSpareElsewhere = (each: GossipNode): boolean => each.shardId !== shard && each.slotCount === 0
   const rank = cluster
     ? ringOf(node).indexOf(cluster.state.myself)
     : (deployment.voters?.findIndex(({ id }) => id === quorum.self.id) ?? 0)
@@ -138,10 +138,10 @@ function isWaiting({ cluster, deployment, quorum, replication }: Node, self: str
   return replication.isReplica() && entryOf(record, 'server', self, quorum.self.id) === undefined
 }
 
-const hasFailed = (member: Member): boolean => member.has(NodeFlag.fail)
+const hasFailed = (member: GossipNode): boolean => member.has(NodeFlag.fail)
 
 /** The failure of a single node says nothing about its host. */
-function failedHosts(nodes: readonly Member[]): Sighting[] {
+function failedHosts(nodes: readonly GossipNode[]): Sighting[] {
   return [...Map.groupBy(nodes, ({ hostname, ip }) => hostname || ip)]
     .filter(([host, its]) => host !== '' && its.length > 1 && its.every(hasFailed))
     .map(([address, its]) => {
@@ -151,7 +151,7 @@ function failedHosts(nodes: readonly Member[]): Sighting[] {
     })
 }
 
-function failure(member: Member): Sighting {
+function failure(member: GossipNode): Sighting {
   const address = nameOf(member)
   const [code, severity] =
     member.slotCount > 0 ? ['primary-down', 'critical' as const] : ['replica-down', 'warning' as const]

@@ -30,7 +30,7 @@ const TERM_BYTES = 768
 export const ELEMENT_BYTES = 8
 
 /** A word or tag of the dictionary, and the documents in which it is meant: see `Occurrences.seek`. */
-type Member = readonly [word: number, language: number, after?: number]
+type WordVariant = readonly [word: number, language: number, after?: number]
 
 interface Planning extends PlanState {
   readonly query: Query
@@ -159,63 +159,68 @@ export class Expansion {
     spaces: readonly (readonly [space: string, language: number])[],
   ): Term | undefined {
     const { terms } = this.store
-    const members: Member[] = []
+    const variants: WordVariant[] = []
     let holders = 0
     for (const [space, language] of spaces) {
       const term = terms.find(space, text)
       if (term === NO_TERM) continue
       holders += terms.holdersOf(term)
       for (const words of batchesOf(terms.members(term)))
-        for (const word of words) members.push([word, language])
+        for (const word of words) variants.push([word, language])
     }
-    return this.termOf(WORDS, form, members, holders)
+    return this.termOf(WORDS, form, variants, holders)
   }
 
   /** The index knows nothing of synonyms, so their documents are counted here. */
   private *synonyms(group: string, words: Iterable<string>, isIn: Form['isIn']): Steps<Term | undefined> {
     const { plan, store } = this
-    const members: Member[] = []
+    const variants: WordVariant[] = []
     for (const text of words) {
       const word = store.terms.find(WORDS, text)
-      if (word !== NO_TERM) members.push([word, ANY_LANGUAGE, store.lateSynonyms.get(group)?.get(text) ?? 0])
+      if (word !== NO_TERM) variants.push([word, ANY_LANGUAGE, store.lateSynonyms.get(group)?.get(text) ?? 0])
       if (plan.pace.isDue(TERM_WORK)) yield* plan.index.pause()
     }
     const seen = new IdSet(store.documents.blocks.count)
     let holders = 0
     const entry = new Entry(store.documents)
-    for (const member of members) {
-      const [, , after] = member
-      yield* readCandidates(plan, this.candidatesOf([member]), (ids): undefined => {
+    for (const variant of variants) {
+      const [, , after] = variant
+      yield* readCandidates(plan, this.candidatesOf([variant]), (ids): undefined => {
         for (const id of ids) {
           const isMeant = !after || (store.documents.has(id) && entry.open(id).written > after)
           if (isMeant && seen.add(id)) holders++
         }
       })
     }
-    return this.termOf(WORDS, { is: 'word', text: `~${group}`, isIn }, members, holders)
+    return this.termOf(WORDS, { is: 'word', text: `~${group}`, isIn }, variants, holders)
   }
 
-  private termOf(space: string, form: Form, members: readonly Member[], holders: number): Term | undefined {
+  private termOf(
+    space: string,
+    form: Form,
+    variants: readonly WordVariant[],
+    holders: number,
+  ): Term | undefined {
     if (holders === 0) return undefined
-    if ((this.terms += members.length) > TERMS_MAX)
+    if ((this.terms += variants.length) > TERMS_MAX)
       throw new SearchError(
         `ERR The words, tags and patterns of a query may match at most ${TERMS_MAX} terms`,
       )
     const { plan } = this
-    plan.hold(TERM_BYTES * members.length + form.text.length)
-    plan.pace.spend(members.length)
+    plan.hold(TERM_BYTES * variants.length + form.text.length)
+    plan.pace.spend(variants.length)
     const occurrences = this.passes.get(space)!
-    const term = new Term(occurrences, form, this.candidatesOf(members), plan.scoring.rarityOf(holders))
-    for (const [word, language, after] of members) occurrences.seek(word, term, language, after)
+    const term = new Term(occurrences, form, this.candidatesOf(variants), plan.scoring.rarityOf(holders))
+    for (const [word, language, after] of variants) occurrences.seek(word, term, language, after)
     return term
   }
 
-  private candidatesOf(members: readonly Member[]): Candidates {
+  private candidatesOf(variants: readonly WordVariant[]): Candidates {
     const { terms } = this.store
-    const count = members.reduce((sum, [word]) => sum + terms.memberCount(word), 0)
+    const count = variants.reduce((sum, [word]) => sum + terms.memberCount(word), 0)
     return among(
       count,
-      members.map(([word]) => terms.members(word)),
+      variants.map(([word]) => terms.members(word)),
     )
   }
 

@@ -7,14 +7,14 @@ import { type Header, hasSlot, slotsIn } from '../../bus/packet.ts'
 import { makePrimary, moveSlot, setEpoch } from '../members.ts'
 import { bitmapOf, sendUpdate } from '../packets.ts'
 import { changed } from '../saving.ts'
-import type { ClusterState, Link, Member } from '../state.ts'
+import type { ClusterState, GossipNode, Link } from '../state.ts'
 import { takeEpoch } from './epochs.ts'
 import { replacePrimary } from './leaders.ts'
 import { giveUp } from './slots.ts'
 
 type Claim = Pick<Header, 'configEpoch' | 'slots'>
 
-export function applyClaim(state: ClusterState, claimant: Member, { configEpoch, slots }: Claim): void {
+export function applyClaim(state: ClusterState, claimant: GossipNode, { configEpoch, slots }: Claim): void {
   const { myself, topology, unclaimed } = state
   const shard = myself.primary ?? myself
   const { version } = topology
@@ -46,7 +46,7 @@ export function applyClaim(state: ClusterState, claimant: Member, { configEpoch,
  * A claim at second hand. If it is ours, we announced that epoch while our disk failed, and have restarted
  * without it. We take it again after the others have corrected our slots, which may be older too.
  */
-export function hearUpdate(state: ClusterState, node: Member, claim: Claim): void {
+export function hearUpdate(state: ClusterState, node: GossipNode, claim: Claim): void {
   if (claim.configEpoch <= node.configEpoch) return
   if (node !== state.myself) return applyClaim(state, node, claim)
   if (!node.isPrimary || state.startingAt !== null || !state.facts.syncSet.mayTakeEpoch()) return
@@ -60,7 +60,7 @@ export function hearUpdate(state: ClusterState, node: Member, claim: Claim): voi
  * The same for an election that we have won: our former primary follows us in that epoch, and we follow it
  * again. Nobody else would end that circle.
  */
-export function recallPromotion(state: ClusterState, former: Member, epoch: bigint): void {
+export function recallPromotion(state: ClusterState, former: GossipNode, epoch: bigint): void {
   if (former.slotCount === 0 || epoch <= former.configEpoch || state.facts.syncSet.governs) return
   takeEpoch(state, epoch)
   replacePrimary(state)
@@ -72,7 +72,7 @@ export function recallPromotion(state: ClusterState, former: Member, epoch: bigi
  * Sends an UPDATE for each node that has a newer claim on slots of this header. Returns whether there is any.
  */
 export function correct(state: ClusterState, link: Link, { slots, configEpoch }: Header): boolean {
-  const owners = new Set<Member>()
+  const owners = new Set<GossipNode>()
   const { node } = link
   // A leader of a sync set takes its epoch without a vote, and its dead predecessor may have the same.
   const hearsOfTie = node?.isPrimary === true && node.hasSyncSet

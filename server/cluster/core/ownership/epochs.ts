@@ -4,7 +4,7 @@
  */
 
 import { claimed } from '../saving.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { greatest, versionOwnSlots } from './slots.ts'
 
 export function takeEpoch(state: ClusterState, epoch = state.currentEpoch + 1n): void {
@@ -30,7 +30,7 @@ export function bumpEpoch(state: ClusterState): void {
  * Departs from Redis: our replica may be winning an election, or may have won one while we were down. Under
  * Redis's rule the new epoch would undo that, so we wait.
  */
-export function resolveCollision(state: ClusterState, other: Member): void {
+export function resolveCollision(state: ClusterState, other: GossipNode): void {
   const { myself } = state
   if (!myself.isPrimary || other.configEpoch !== myself.configEpoch || other.id < myself.id) return
   // Its next heartbeat brings us here again.

@@ -6,7 +6,7 @@
 import { NodeFlag } from '../../cluster-node.ts'
 import { assignSlot, follow, makePrimary, setEpoch, setShard, slotsOf } from '../members.ts'
 import { changed, claimed } from '../saving.ts'
-import { type ClusterState, type Member, NEVER } from '../state.ts'
+import { type ClusterState, type GossipNode, NEVER } from '../state.ts'
 import { type Leadership, primaryOfShard } from './registers.ts'
 import { greatest, route, versionOwnSlots } from './slots.ts'
 
@@ -14,7 +14,7 @@ import { greatest, route, versionOwnSlots } from './slots.ts'
 export function mergeLeaders(
   state: ClusterState,
   leaders: readonly Leadership[],
-  sender: Member | null,
+  sender: GossipNode | null,
 ): void {
   const { myself } = state
   const shards = new Set<string>()

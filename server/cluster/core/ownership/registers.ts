@@ -11,7 +11,7 @@
 import { createHash } from 'node:crypto'
 import { Digest, EPOCH_MAX } from '../../bus/packet.ts'
 import { isNodeId } from '../../names.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { type EntryRange, formatEntries, parseEntries } from './slot-register.ts'
 
 export interface Leadership {
@@ -29,32 +29,32 @@ export interface Registers {
  * Whether the node leads its shard before `other`, which it has replaced and which may still be listed as a
  * primary. A replica that is reset is a primary before we hear its new shard, with a term of another shard.
  */
-function outranks(node: Member, other: Member | undefined): boolean {
+function outranks(node: GossipNode, other: GossipNode | undefined): boolean {
   if (!node.isPrimary || node.termShard !== node.shardId) return false
   return other === undefined || (node.term === other.term ? node.id > other.id : node.term > other.term)
 }
 
-export function leadersOf({ members }: ClusterState): Map<string, Member> {
-  const leaders = new Map<string, Member>()
+export function leadersOf({ members }: ClusterState): Map<string, GossipNode> {
+  const leaders = new Map<string, GossipNode>()
   for (const node of members.values())
     if (outranks(node, leaders.get(node.shardId))) leaders.set(node.shardId, node)
   return leaders
 }
 
 /** The present primary of a shard, as far as we know. */
-export function primaryOfShard(state: ClusterState, shardId: string): Member | null {
+export function primaryOfShard(state: ClusterState, shardId: string): GossipNode | null {
   // By Redis's rule, one that was replaced and has stayed a primary has no slots, but may have any epoch.
-  const rank = (node: Member): number => Number(node.isVoter || node.hasSyncSet)
-  const claimsMore = (node: Member, other: Member | undefined): boolean =>
+  const rank = (node: GossipNode): number => Number(node.isVoter || node.hasSyncSet)
+  const claimsMore = (node: GossipNode, other: GossipNode | undefined): boolean =>
     node.isPrimary &&
     (other === undefined || (rank(node) - rank(other) || node.configEpoch - other.configEpoch) > 0)
   const isBetter = state.usesRegisters ? outranks : claimsMore
-  let best: Member | undefined
+  let best: GossipNode | undefined
   for (const node of state.members.values()) if (node.shardId === shardId && isBetter(node, best)) best = node
   return best ?? null
 }
 
-function wordOf({ shardId, id, term }: Member): string {
+function wordOf({ shardId, id, term }: GossipNode): string {
   return `${shardId}:${id}:${term}`
 }
 

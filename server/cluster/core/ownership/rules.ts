@@ -7,18 +7,18 @@ import { Digest } from '../../bus/packet.ts'
 import { ID_LENGTH } from '../../names.ts'
 import { setShard } from '../members.ts'
 import { changed } from '../saving.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { lead, mergeLeaders } from './leaders.ts'
 import { parseRegisters, registersOf } from './registers.ts'
 import { greatest, mergeEntries } from './slots.ts'
 
 /** Whether that node lacks the registers, or has heard one that does. */
-function needsClaims({ digest, isFailing }: Member): boolean {
+function needsClaims({ digest, isFailing }: GossipNode): boolean {
   return digest === Digest.none || (digest === Digest.mixed && !isFailing)
 }
 
 /** Before anything else in a header of that node is believed. */
-export function hearDigest(state: ClusterState, sender: Member, digest: number): void {
+export function hearDigest(state: ClusterState, sender: GossipNode, digest: number): void {
   sender.digest = digest
   if (!state.usesRegisters || !needsClaims(sender)) return
   state.log.notice(`Config epochs decide who owns a slot, because of the node ${sender.title}.`)
@@ -54,7 +54,7 @@ export function adoptRegisters(state: ClusterState): void {
 }
 
 /** The extension of a heartbeat. */
-export function hearRegisters(state: ClusterState, sender: Member, text: string | undefined): void {
+export function hearRegisters(state: ClusterState, sender: GossipNode, text: string | undefined): void {
   const isNews = text !== undefined && state.usesRegisters && sender.digest !== registersOf(state).digest
   const registers = isNews ? parseRegisters(text) : null
   if (registers === null) return

@@ -4,7 +4,7 @@
  */
 import { formatRanges, parseRanges } from '../../slot-ranges.ts'
 import { assignSlot, closeOpenSlots, makePrimary, releaseSlots, setShard, slotsOf } from '../members.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { lead } from './leaders.ts'
 import type { ShardRecord, SlotsByNode } from './shard-schema.ts'
 import { recallEntries } from './slot-commit.ts'
@@ -31,7 +31,7 @@ export function isSameRecord(a: ShardRecord, b: ShardRecord | undefined): boolea
   return b !== undefined && textOf(a) === textOf(b)
 }
 
-function byNode(slots: [number, Member][]): SlotsByNode {
+function byNode(slots: [number, GossipNode][]): SlotsByNode {
   const groups = Map.groupBy(
     slots.sort(([a], [b]) => a - b),
     ([, node]) => node.id,
@@ -39,12 +39,12 @@ function byNode(slots: [number, Member][]): SlotsByNode {
   return [...groups].map(([node, group]) => ({ node, slots: formatRanges(group.map(([slot]) => slot)) }))
 }
 
-function bySlot({ members }: ClusterState, groups: SlotsByNode): [number, Member][] {
+function bySlot({ members }: ClusterState, groups: SlotsByNode): [number, GossipNode][] {
   return groups.flatMap(({ node, slots }) => {
     const member = members.get(node)
     return member === undefined
       ? []
-      : (parseRanges(slots) ?? []).map((slot): [number, Member] => [slot, member])
+      : (parseRanges(slots) ?? []).map((slot): [number, GossipNode] => [slot, member])
   })
 }
 
@@ -83,7 +83,7 @@ export function adopt(state: ClusterState, record: ShardRecord): void {
   recallEntries(state, record.entries ?? '')
   myself.configEpoch = greatest(myself.configEpoch, BigInt(record.configEpoch))
   state.currentEpoch = greatest(state.currentEpoch, myself.configEpoch)
-  const isOutbid = (owner: Member | null): boolean =>
+  const isOutbid = (owner: GossipNode | null): boolean =>
     owner !== myself && (owner?.configEpoch ?? -1n) >= myself.configEpoch
   if (slots.some(slot => isOutbid(topology.owner(slot)))) myself.configEpoch = ++state.currentEpoch
   for (const slot of slots) assignSlot(state, slot, myself)

@@ -3,7 +3,7 @@ import { HoldfastFlag, hasSlot } from '../../bus/packet.ts'
 import { NodeFlag } from '../../cluster-node.ts'
 import { sendHeartbeat } from '../packets.ts'
 import { changed } from '../saving.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { bumpEpoch, takeEpoch } from './epochs.ts'
 import { primaryOfShard } from './registers.ts'
 import { isLater, parseEntries, type SlotEntry, type Stage, slotsOfRange } from './slot-register.ts'
@@ -79,7 +79,7 @@ export function hasHeardReplicas(state: ClusterState, since: number): boolean {
   return !state.isChallenged() && unheardReplicas(state, since).length === 0
 }
 
-export function unaskedReplicas(state: ClusterState, since: number): Member[] {
+export function unaskedReplicas(state: ClusterState, since: number): GossipNode[] {
   return unheardReplicas(state, since).filter(node => node.pingSent === null && node.outbound?.isOpen)
 }
 
@@ -87,7 +87,7 @@ export function askReplicas(state: ClusterState, since: number): void {
   for (const node of unaskedReplicas(state, since)) sendHeartbeat(state, node.outbound, 'ping')
 }
 
-function unheardReplicas({ myself }: ClusterState, since: number): Member[] {
+function unheardReplicas({ myself }: ClusterState, since: number): GossipNode[] {
   return myself.replicas.filter(node => !node.has(NodeFlag.fail) && node.leasedAt < since)
 }
 
@@ -96,7 +96,7 @@ function unheardReplicas({ myself }: ClusterState, since: number): Member[] {
  * first hears a majority, and every node that works.
  */
 export function isShardGone(state: ClusterState, shardId: string): boolean {
-  const mayBelong = (node: Member): boolean =>
+  const mayBelong = (node: GossipNode): boolean =>
     node.shardId === shardId || (!node.hasToldShard && !node.isFailing && node.claim?.holdfastFlags !== null)
   const working = state.voters().filter(node => !node.isFailing)
   return state.startingAt === null && working.length >= state.quorum() && !state.peers().some(mayBelong)
@@ -106,7 +106,7 @@ export function isShardGone(state: ClusterState, shardId: string): boolean {
 // -----------------------------------------------------------------------------------------------------------
 
 /** The owner of a slot, unless it has stopped claiming it. */
-export function claimantOf({ topology, unclaimed }: ClusterState, slot: number): Member | null {
+export function claimantOf({ topology, unclaimed }: ClusterState, slot: number): GossipNode | null {
   return unclaimed.has(slot) ? null : topology.owner(slot)
 }
 

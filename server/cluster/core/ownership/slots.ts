@@ -2,7 +2,7 @@
 import { hasSlot } from '../../bus/packet.ts'
 import { assignSlot, follow, moveSlot, slotsOf } from '../members.ts'
 import { changed, claimed } from '../saving.ts'
-import type { ClusterState, Member } from '../state.ts'
+import type { ClusterState, GossipNode } from '../state.ts'
 import { leadersOf } from './registers.ts'
 import { type EntryRange, isLater, type Run, type SlotEntry, slotsOfRange } from './slot-register.ts'
 
@@ -49,7 +49,7 @@ export function mergeEntries(state: ClusterState, ranges: readonly EntryRange[])
  */
 function withoutOutbid(state: ClusterState, ranges: readonly EntryRange[]): readonly EntryRange[] {
   const { register, topology, myself } = state
-  const claims = new Map<number, Member>()
+  const claims = new Map<number, GossipNode>()
   for (const gap of register.gaps()) {
     for (const { owner, first, last } of topology.ranges()) {
       for (
@@ -63,7 +63,7 @@ function withoutOutbid(state: ClusterState, ranges: readonly EntryRange[]): read
   }
   if (claims.size === 0) return ranges
   return ranges.flatMap(({ entry, ...range }) => {
-    const isBeaten = (owner?: Member): boolean =>
+    const isBeaten = (owner?: GossipNode): boolean =>
       owner !== undefined && owner.shardId !== entry.shard && owner.configEpoch > entry.version
     return slotsOfRange(range).flatMap(slot =>
       isBeaten(claims.get(slot)) ? [] : { first: slot, last: slot, entry },
@@ -147,7 +147,7 @@ export function versionOwnSlots(state: ClusterState): void {
 }
 
 /** Our shard has lost these slots. If it has none left, it may follow `winner`. */
-export function giveUp(state: ClusterState, lost: readonly number[], winner: Member | null): void {
+export function giveUp(state: ClusterState, lost: readonly number[], winner: GossipNode | null): void {
   const { myself, facts, log } = state
   const shard = myself.primary ?? myself
   const isElsewhere = winner?.shardId !== shard.shardId
