@@ -1,0 +1,235 @@
+/**
+ * The side of a `Session` that faces its client: it holds the state, takes requests, flushes bytes in both
+ * directions, and ends the connection. `session.ts` adds the move from one server to the next.
+ */
+import { assert } from '../../shared/bytes/assert.ts'
+import type { ConnectionEvents } from '../../shared/ports/network.ts'
+import type { Args } from '../../shared/resp/args.ts'
+import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
+import { ClientState } from './client-state.ts'
+import { Flow, type Peer, WINDOW } from './flow.ts'
+import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
+import { Outcomes } from './outcomes.ts'
+import { Replies } from './replies.ts'
+import { Requests } from './requests.ts'
+import { Restoration } from './restoration.ts'
+import type { CloseReason } from './stats.ts'
+import { Suspects } from './suspects.ts'
+import type { Upstream } from './upstream.ts'
+
+type Phase = 'parked' | 'attaching' | 'restoring' | 'requeueing' | 'restored' | 'live' | 'closed'
+
+const NEXT: Readonly<Record<Phase, readonly Phase[]>> = {
+  parked: ['attaching', 'closed'],
+  attaching: ['restoring', 'restored', 'parked', 'closed'],
+  restoring: ['requeueing', 'restored', 'parked', 'closed'],
+  requeueing: ['restored', 'parked', 'closed'],
+  restored: ['live', 'parked', 'closed'],
+  live: ['parked', 'closed'],
+  closed: [],
+}
+
+export abstract class SessionFront implements ConnectionEvents {
+  phase: Phase = 'parked'
+  readonly suspects: Suspects
+  readonly flow: Flow
+  protected readonly hub: Hub<SessionFront>
+  protected readonly client: Peer
+  /** In front of a cluster, this is the same object as `client`: the leg. */
+  protected readonly relay: Relay | null
+  protected readonly origin: ClientOrigin
+  protected readonly secret: string
+  readonly state: ClientState = new ClientState(() => this.hub.now())
+  protected readonly requests = new Requests(this.state, () => this.hub.now())
+  protected readonly replies: Replies
+  protected readonly outcomes: Outcomes
+  protected readonly restoration: Restoration
+  protected upstream: Upstream | null = null
+  protected wasLive = false
+  /** When the phase began, and when the wait for a primary began. */
+  protected phaseAt = 0
+  heldAt: number
+  /** Why the last server was lost. */
+  protected trouble: string
+  /** Set when no more requests are taken; and whether the server has been told. */
+  protected ending: CloseReason | null = null
+  protected isHalfClosed = false
+  protected hasQuit = false
+  /** Servers may have an entry for it that no PROXY END has removed. */
+  protected mayHaveEntry = false
+  private isFlushDue = false
+
+  constructor(hub: Hub<SessionFront>, client: Peer, origin: ClientOrigin, relay: Relay | null = null) {
+    this.relay = relay
+    this.trouble = `no ${relay === null ? 'sentinel' : 'node'} has named a primary`
+    this.replies = new Replies(this.requests, this.state, relay?.cuts ?? null)
+    this.outcomes = new Outcomes(this.requests, this.replies)
+    this.hub = hub
+    this.client = client
+    this.origin = origin
+    this.secret = hub.ports.random.hex(SECRET_CHARS)
+    this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
+    this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
+    this.flow = new Flow(this, client, this.requests, this.replies, hub.budget)
+    this.heldAt = hub.now()
+  }
+
+  get bufferedBytes(): number {
+    const unsent = this.client.pending() + (this.upstream?.transport.pending() ?? 0)
+    return this.requests.bytes.length + this.replies.bytes.length + unsent
+  }
+
+  /** Whether the requests of others may depend on what it restores. */
+  get goesFirst(): boolean {
+    const { requests, state } = this
+    return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || requests.next?.name === 'XREAD')
+  }
+
+  get awaitsReply(): boolean {
+    return this.requests.count > this.requests.answered
+  }
+
+  get willAnswer(): boolean {
+    const { count, next, opaqueFrom } = this.requests
+    return this.phase === 'live' && this.awaitsReply && next?.kind !== 'blocking' && count < opaqueFrom
+  }
+
+  /** Its requests wait only for its first connection. */
+  get isArriving(): boolean {
+    return this.outcomes.attempt === 1 && this.phase !== 'parked' && this.requests.count > 0
+  }
+
+  get isBlocked(): boolean {
+    return this.requests.next?.kind === 'blocking'
+  }
+
+  get isInMulti(): boolean {
+    return this.requests.multi > 0 && this.phase !== 'closed'
+  }
+
+  get needsPrimary(): boolean {
+    return this.awaitsReply || this.state.listens
+  }
+
+  protected enter(phase: Phase): void {
+    assert(NEXT[this.phase].includes(phase), 'a session goes through its phases in order')
+    assert(
+      (this.upstream === null) === (phase === 'parked' || phase === 'closed'),
+      'the others have a server',
+    )
+    this.phase = phase
+    this.phaseAt = this.hub.now()
+    this.hub.changed(this)
+  }
+
+  // The flow of bytes ---------------------------------------------------------------------------------------
+
+  data(chunk: Uint8Array, n: number): void {
+    if (this.ending !== null) return
+    const { count } = this.requests
+    this.requests.add(chunk, n)
+    this.hub.stats.requests += this.requests.count - count
+    this.flow.fromClient(this.requests.count > count)
+    if (this.requests.unsentBytes > WINDOW) this.flush()
+    else this.flushSoon()
+  }
+
+  /** A relay's `data`. */
+  submit(args: Args): void {
+    if (this.phase !== 'live' && !this.needsPrimary) this.heldAt = this.hub.now()
+    this.requests.addWhole(args)
+    if (this.requests.unsentBytes > WINDOW) this.flush()
+    else this.flushSoon()
+  }
+
+  flushSoon(): void {
+    if (!this.isFlushDue) this.hub.flushSoon(this)
+    this.isFlushDue = true
+  }
+
+  flush(): void {
+    const { flow, outcomes, requests } = this
+    const upstream = this.phase === 'live' ? this.upstream : null
+    this.isFlushDue = false
+    if (this.phase === 'closed') return
+    if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
+    if (outcomes.waitsInVain) return this.close('unknown-outcome')
+    this.restoration.noteBlocking()
+    if (this.replies.bytes.length > 0) flow.toClient(upstream)
+    if (upstream?.address === this.hub.primary) {
+      if (!this.isHalfClosed) flow.toServer(upstream, outcomes)
+      if (this.ending !== null) this.finish()
+    } else if (requests.unsentBytes > WINDOW) flow.pauseClient(true)
+  }
+
+  // The end -------------------------------------------------------------------------------------------------
+
+  /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
+  ended(): boolean {
+    this.ending = 'client'
+    if (this.phase === 'live' || this.isArriving) this.flush()
+    else this.close('client')
+    return true
+  }
+
+  /** Takes no more requests, and closes when those in flight are answered. */
+  drain(): void {
+    this.ending ??= 'drain'
+    if (!this.awaitsReply) this.close(this.ending)
+    else this.flush()
+  }
+
+  private finish(): void {
+    const { answered, count, next, opaqueFrom } = this.requests
+    if (answered === count && count < opaqueFrom) return this.close(this.ending!)
+    const mayTakeForEver = next?.kind === 'blocking' || count >= opaqueFrom
+    if (this.isHalfClosed || (this.ending === 'drain' && !mayTakeForEver)) return
+    // An element that the server has popped meanwhile still arrives.
+    this.isHalfClosed = true
+    this.endRecords()
+    this.upstream!.transport.end(true)
+  }
+
+  private endRecords(): void {
+    if (this.outcomes.resumeToken !== '' && this.requests.isSentWhole) {
+      this.upstream?.ask([['PROXY', 'END']])
+      this.mayHaveEntry = this.upstream === null || this.hasQuit || this.awaitsReply
+    }
+    this.outcomes.resumeToken = ''
+  }
+
+  readonly closed = (): void => {
+    this.flush()
+    this.close('client')
+  }
+
+  refused(error: string): void {
+    this.trouble = error
+    this.close('refused', error)
+  }
+
+  /** The proxy is over its budget. */
+  evict(): void {
+    this.trouble = `${this.origin.addr} does not read its replies, and client-buffer-budget is used up`
+    this.upstream?.close(true)
+    this.close('slow-client')
+    this.client.destroy()
+  }
+
+  /** @param error for a client of which nothing has run; another would take it for a request's reply */
+  close(reason: CloseReason, error?: string): void {
+    if (this.phase === 'closed') return
+    const { client, hub } = this
+    this.ending = reason
+    this.replies.sendTo(client)
+    this.flow.end()
+    if (this.phase === 'live') this.endRecords()
+    this.upstream?.close(this.phase !== 'live')
+    this.upstream = null
+    if (this.mayHaveEntry) hub.departed.add(this.secret)
+    this.enter('closed')
+    const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
+    if (this.relay === null) endClient(hub, client, this.origin, ending)
+    else this.relay.left(ending)
+  }
+}
