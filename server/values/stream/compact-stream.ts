@@ -9,7 +9,7 @@ import { wordIndex } from '../../memory/reference.ts'
 import type { Limits } from '../limits.ts'
 import { Slice } from '../slice.ts'
 import type { NameIndex } from './indexes.ts'
-import { COUNT, DIRECTORY, LEAF_HEAD, LEAVES, PLACES, ROOM, START } from './ordered-refs.ts'
+import { COUNT, DIRECTORY, LEAF_HEAD, LEAVES, PLACES, ROOM, START } from './ordered-leaves.ts'
 import { P_CONSUMER, PENDING_BYTES } from './pending-entry.ts'
 import {
   ID_NAME,

@@ -5,7 +5,8 @@
  */
 import type { Arena } from '../../memory/arena.ts'
 import { doubleIndex, segmentIndex, wordIndex } from '../../memory/reference.ts'
-import { HEAD_WORDS, OrderedRefs } from './ordered-refs.ts'
+import { HEAD_WORDS } from './ordered-leaves.ts'
+import { OrderedRefs } from './ordered-refs.ts'
 import { P_TIME } from './pending-entry.ts'
 import { StreamId } from './stream-id.ts'
 

@@ -1,30 +1,16 @@
 /**
  * An ordered set of references in the arena: leaves of up to LEAF_MAX references in the order of what they
- * refer to, and a directory of the leaves. Of a stream: its nodes and pending entries by ID, its groups and
- * consumers by name. The keys stay in the blocks that are referred to; a subclass compares with them. The set
- * itself is four words, its head, in a block of its owner's.
+ * refer to, and a directory of the leaves (`ordered-leaves.ts`). Of a stream: its nodes and pending entries
+ * by ID, its groups and consumers by name. The keys stay in the blocks that are referred to; a subclass
+ * compares with them.
  *
- *   head  the directory, or the only leaf | leaves | references | words of room in the directory
- *   leaf  first used place | references | places | - | the places, a word each
- *
- * One object serves every set of a kind, opened on one head after the other. What grows at its end, shrinks
- * at its beginning, as streams do, moves nothing.
+ * This file has the position, the search, and the changes at the position. A set that grows at its end and
+ * shrinks at its beginning, as streams do, moves nothing.
  */
-import type { Arena } from '../../memory/arena.ts'
 import { segmentIndex, wordIndex } from '../../memory/reference.ts'
+import { COUNT, LEAF_HEAD, LEAVES, OrderedLeaves, PLACES, SIZE, START } from './ordered-leaves.ts'
 import { shift } from './shift.ts'
 
-/** Words of a head. */
-export const HEAD_WORDS = 4
-export const DIRECTORY = 0
-export const LEAVES = 1
-const SIZE = 2
-export const ROOM = 3
-
-export const LEAF_HEAD = 4
-export const START = 0
-export const COUNT = 1
-export const PLACES = 2
 /** A leaf of 1 KiB. */
 const LEAF_MAX = 252
 const LEAF_FIRST = 4
@@ -32,42 +18,13 @@ const LEAF_FIRST = 4
 const LEAF_MIN = 48
 const MERGED_MAX = 192
 
-export abstract class OrderedRefs {
-  /** Bytes of allocated minus freed blocks, since the owner last asked. */
-  grown: number
-  protected readonly arena: Arena
-  private words: Int32Array
-  private w: number
+export abstract class OrderedRefs extends OrderedLeaves {
   /** The position: indexes of a leaf and of a reference in it; at the end, that of a missing leaf. */
-  private leaf: number
-  private slot: number
-
-  constructor(arena: Arena) {
-    this.grown = 0
-    this.arena = arena
-    this.words = new Int32Array(HEAD_WORDS)
-    this.w = 0
-    this.leaf = 0
-    this.slot = 0
-  }
+  private leaf = 0
+  private slot = 0
 
   /** Compares the searched key with that of `ref`: negative when less, 0 when equal, else positive. */
   protected abstract order(ref: number): number
-
-  /** Turns four words into the head of an empty set and opens it. */
-  create(words: Int32Array, w: number): void {
-    words.fill(0, w, w + HEAD_WORDS)
-    this.open(words, w)
-  }
-
-  open(words: Int32Array, w: number): void {
-    this.words = words
-    this.w = w
-  }
-
-  get size(): number {
-    return this.words[this.w + SIZE]!
-  }
 
   // Places
   // ---------------------------------------------------------------------------------------------------------
@@ -154,26 +111,6 @@ export abstract class OrderedRefs {
     }
     this.slot = low
     return this.order(words[base + low]!) === 0
-  }
-
-  private leafAt(n: number): number {
-    const { words, w } = this
-    const directory = words[w + DIRECTORY]!
-    if (words[w + LEAVES] === 1) return directory
-    return this.arena.words[segmentIndex(directory)]![wordIndex(directory) + n]!
-  }
-
-  private countOf(n: number): number {
-    if (n >= this.words[this.w + LEAVES]!) return 0
-    const leaf = this.leafAt(n)
-    return this.arena.words[segmentIndex(leaf)]![wordIndex(leaf) + COUNT]!
-  }
-
-  private lastOf(n: number): number {
-    const leaf = this.leafAt(n)
-    const words = this.arena.words[segmentIndex(leaf)]!
-    const at = wordIndex(leaf)
-    return words[at + LEAF_HEAD + words[at + START]! + words[at + COUNT]! - 1]!
   }
 
   // Changes
@@ -267,6 +204,7 @@ export abstract class OrderedRefs {
     words[at + COUNT] = count
     if (count === 0) {
       this.removeLeaf(this.leaf)
+      this.slot = 0
       return
     }
     if (slot < count >>> 1) {
@@ -374,127 +312,7 @@ export abstract class OrderedRefs {
     const leaves = this.words[this.w + LEAVES]!
     for (let n = leaves - 1; n >= 0; n--) this.removeLeaf(n)
     this.words[this.w + SIZE] = 0
+    this.slot = 0
     return leaves
-  }
-
-  /** Size of leaves and directory in bytes. */
-  get bytes(): number {
-    const { words, w, arena } = this
-    const leaves = words[w + LEAVES]!
-    let bytes = leaves > 1 ? arena.goodSize(words[w + ROOM]! * 4) : 0
-    for (let n = 0; n < leaves; n++) {
-      const leaf = this.leafAt(n)
-      const places = arena.words[segmentIndex(leaf)]![wordIndex(leaf) + PLACES]!
-      bytes += arena.goodSize((LEAF_HEAD + places) * 4)
-    }
-    return bytes
-  }
-
-  /** Moves the contents of this set to the empty one with its head at `words[w]`. */
-  moveTo(words: Int32Array, w: number): void {
-    words.set(this.words.subarray(this.w, this.w + HEAD_WORDS), w)
-    this.words.fill(0, this.w, this.w + HEAD_WORDS)
-  }
-
-  // Leaves and directory
-  // ---------------------------------------------------------------------------------------------------------
-
-  private newLeaf(places: number): number {
-    const leaf = this.alloc(LEAF_HEAD + places)
-    const words = this.arena.words[segmentIndex(leaf)]!
-    const at = wordIndex(leaf)
-    words[at + START] = 0
-    words[at + COUNT] = 0
-    words[at + PLACES] = places
-    return leaf
-  }
-
-  /** Copies a leaf to one with `places` places, with the references in the first ones; frees the old one. */
-  private resized(leaf: number, places: number): number {
-    const next = this.newLeaf(places)
-    const from = this.arena.words[segmentIndex(leaf)]!
-    const fromAt = wordIndex(leaf)
-    const words = this.arena.words[segmentIndex(next)]!
-    const at = wordIndex(next)
-    const first = fromAt + LEAF_HEAD + from[fromAt + START]!
-    const count = from[fromAt + COUNT]!
-    words.set(from.subarray(first, first + count), at + LEAF_HEAD)
-    words[at + COUNT] = count
-    this.free(leaf, LEAF_HEAD + from[fromAt + PLACES]!)
-    return next
-  }
-
-  private setLeaf(n: number, leaf: number): void {
-    const { words, w } = this
-    const directory = words[w + DIRECTORY]!
-    if (words[w + LEAVES] === 1) words[w + DIRECTORY] = leaf
-    else this.arena.words[segmentIndex(directory)]![wordIndex(directory) + n] = leaf
-  }
-
-  private addLeaf(n: number, leaf: number): void {
-    const { words, w } = this
-    const leaves = words[w + LEAVES]!
-    if (leaves === 0) {
-      words[w + LEAVES] = 1
-      words[w + DIRECTORY] = leaf
-      return
-    }
-    if (leaves === 1 || leaves === words[w + ROOM]) this.growDirectory(leaves)
-    const directory = words[w + DIRECTORY]!
-    const target = this.arena.words[segmentIndex(directory)]!
-    const at = wordIndex(directory)
-    shift(target, at + n, at + leaves, 1)
-    target[at + n] = leaf
-    words[w + LEAVES] = leaves + 1
-  }
-
-  private growDirectory(leaves: number): void {
-    const { words, w } = this
-    const old = words[w + DIRECTORY]!
-    const room = leaves === 1 ? 4 : leaves * 2
-    const directory = this.alloc(room)
-    const target = this.arena.words[segmentIndex(directory)]!
-    const at = wordIndex(directory)
-    if (leaves === 1) target[at] = old
-    else {
-      const from = wordIndex(old)
-      target.set(this.arena.words[segmentIndex(old)]!.subarray(from, from + leaves), at)
-      this.free(old, words[w + ROOM]!)
-    }
-    words[w + DIRECTORY] = directory
-    words[w + ROOM] = room
-  }
-
-  /** Frees a leaf; if the position was in it, it moves to the beginning of the next. */
-  private removeLeaf(n: number): void {
-    const { words, w } = this
-    const leaf = this.leafAt(n)
-    const leaves = words[w + LEAVES]! - 1
-    const places = this.arena.words[segmentIndex(leaf)]![wordIndex(leaf) + PLACES]!
-    this.free(leaf, LEAF_HEAD + places)
-    if (this.leaf === n) this.slot = 0
-    if (leaves === 0) words[w + DIRECTORY] = 0
-    else {
-      const directory = words[w + DIRECTORY]!
-      const target = this.arena.words[segmentIndex(directory)]!
-      const at = wordIndex(directory)
-      shift(target, at + n + 1, at + leaves + 1, -1)
-      if (leaves === 1) {
-        words[w + DIRECTORY] = target[at]!
-        this.free(directory, words[w + ROOM]!)
-        words[w + ROOM] = 0
-      }
-    }
-    words[w + LEAVES] = leaves
-  }
-
-  private alloc(words: number): number {
-    this.grown += this.arena.goodSize(words * 4)
-    return this.arena.alloc(words * 4)
-  }
-
-  private free(ref: number, words: number): void {
-    this.grown -= this.arena.goodSize(words * 4)
-    this.arena.free(ref, words * 4)
   }
 }
