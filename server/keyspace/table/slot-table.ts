@@ -20,7 +20,8 @@ import { Records } from '../records.ts'
 import type { TableMap } from '../snapshot/bucket-reader.ts'
 import { Directory } from './directory.ts'
 import { SlotCounts } from './slot-counts.ts'
-import { MIN_BITS, Table } from './table.ts'
+import { Table } from './table.ts'
+import { MIN_BITS } from './table-lookup.ts'
 import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'
 
 const TWO32 = 4294967296
