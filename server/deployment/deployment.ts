@@ -79,10 +79,6 @@ export class Deployment implements Roster {
     this.removal = new Removal(quorum, this)
     replication.wiring.identity = this.introductions
     server.authority.exclusion = () => this.exclusion()
-    replication.wiring.gates.admission.unfounded = () => {
-      const exclusion = this.exclusion()
-      return exclusion && `MASTERDOWN ${exclusion}`
-    }
     metadata.listen('deployment', () => {
       this.readLogged()
       if (this.logged !== null && !server.loading) quorum.after(0, () => this.review())
@@ -94,6 +90,7 @@ export class Deployment implements Roster {
       this.hasEarlierData ||= this.id === '' && !quorum.enforced
       this.id = store.text(DIRECTIVE)
       this.readLogged()
+      server.authority.review()
       // The primary hears of it in the handshake.
       replication.link.suspend()
     })
@@ -130,6 +127,7 @@ export class Deployment implements Roster {
   leave(): void {
     this.logged = null
     this.hasEarlierData = false
+    this.server.authority.review()
   }
 
   private get kept(): DeploymentRecord | null {
@@ -197,7 +195,6 @@ export class Deployment implements Roster {
     if (this.isRemoved !== this.removal.review()) {
       this.isRemoved = !this.isRemoved
       if (this.isRemoved) server.logger.warning(`Deployment: ${REMOVED}.`)
-      replication.wiring.gates.refresh()
     }
     if (!replication.isReplica()) this.maintain()
     if (this.loggedBy?.history !== replication.history.id)
@@ -207,16 +204,13 @@ export class Deployment implements Roster {
     const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
     const isNew = current && current !== this.kept && !isPassive(quorum.memberState.site)
     if (isNew && !awaits) quorum.handle({ type: 'deployment', record: current })
-    if (this.isUnsure !== (awaits && quorum.file.obstacle() !== null)) {
-      this.isUnsure = !this.isUnsure
-      replication.wiring.gates.refresh()
-    }
+    this.isUnsure = awaits && quorum.file.obstacle() !== null
+    server.authority.review()
     const { record, state, told } = this
     if (state === told.state && record === told.record) return
     this.told = { state, record }
     this.voters = record && votersOf(record).map(({ id = '', host, port }) => ({ id, host, port }))
     if (state === 'unfounded' && !server.inCluster) server.logger.notice(`Deployment: ${NO_RECORD}.`)
-    replication.wiring.gates.refresh()
     server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }
 

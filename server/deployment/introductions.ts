@@ -105,6 +105,7 @@ export class Introductions implements Identity {
       id === own.id && own.record !== null && quorum.state === 'off' && !quorum.replication.isReplica()
     if (!lacks) return { status: own.mustJoin ? UNFOUNDED : isOff ? ASYNCHRONOUS : 'OK' }
     if (!quorum.server.loading) this.refusedAt = quorum.now()
+    quorum.server.authority.review()
     return { error: "NOMASTERLINK this server lacks the deployment's record, and so its data" }
   }
 }

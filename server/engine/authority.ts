@@ -5,7 +5,7 @@
  */
 import type { AuthorityState } from '../../shared/replication/authority.ts'
 import type { Pauses } from './admission/pauses.ts'
-import type { Damage } from './damage.ts'
+import { type Damage, STARTED_DAMAGED } from './damage.ts'
 
 /**
  * What a server does by itself, outside the checks that a client's request passes.
@@ -43,8 +43,6 @@ interface Server {
   readonly pauses: Pauses
 }
 
-const DAMAGED = 'This server has started on damaged files, and waits for the data of another.'
-
 export class Authority {
   /** Called with the new state when `review` finds that it has changed. */
   readonly onChange: ((state: AuthorityState) => void)[] = []
@@ -75,7 +73,7 @@ export class Authority {
   }
 
   private get fence(): string | null {
-    return this.server.damage.withholdsData ? DAMAGED : this.exclusion()
+    return this.server.damage.withholdsData ? STARTED_DAMAGED : this.exclusion()
   }
 
   /** The error for a request that needs data, or null. A fence holds during a load too. */

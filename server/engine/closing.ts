@@ -21,7 +21,6 @@ interface ClosingEngine {
   readonly clientEviction: ClientEviction
   readonly backpressure: Backpressure
   readonly nested: Nested
-  stopMonitor(client: Client): void
 }
 
 const WITHOUT_REPLY = clientState.replyOff | clientState.replySkip | clientState.replySkipNext
@@ -120,7 +119,7 @@ export class Closing {
     server.watches.drop(client)
     server.tracking.disconnected(client)
     server.pubsub.drop(client)
-    if (client.has(clientState.monitor)) engine.stopMonitor(client)
+    if (client.has(clientState.monitor)) server.monitors.remove(client)
     engine.clientEviction.forget(client)
     server.clients.remove(client)
     server.buffers.weigh(client)

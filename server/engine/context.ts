@@ -32,8 +32,6 @@ import type { Waiting } from './waiting/waiting.ts'
 export interface Caller {
   /** Runs the commands of a transaction, one reply after the other; the log gets them as one transaction. */
   runAll(client: Client, queue: readonly Queued[]): void
-  /** The connection receives all requests from now on (MONITOR). */
-  startMonitor(client: Client): void
   /** The error that a client's write would get now, or null. */
   writesRefused(): string | null
   readonly waiting: Waiting

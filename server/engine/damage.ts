@@ -24,8 +24,8 @@ export interface KeptFile extends Summed {
 /** What the name of a damaged file ends in when it is kept as evidence. */
 export const EVIDENCE = '.damaged'
 
-export const WITHHELD =
-  'MASTERDOWN This server has started on damaged files, and waits for the data of another.'
+export const STARTED_DAMAGED = 'This server has started on damaged files, and waits for the data of another.'
+export const WITHHELD: string = `MASTERDOWN ${STARTED_DAMAGED}`
 export const FROM_MEMORY = 'It is written anew from memory.'
 
 export class Damage {

@@ -17,12 +17,14 @@ import type { Args } from '../../shared/resp/args.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import type { Settings } from '../config/settings.ts'
 import type { Keyspace } from '../keyspace/keyspace.ts'
+import type { Authority } from './authority.ts'
 import type { Damage } from './damage.ts'
 import { isOfModule, targetOfSkipped } from './skipped-commands.ts'
 import type { Stats } from './stats.ts'
 
 /** The server, as far as this file needs it. */
 interface Server {
+  readonly authority: Authority
   readonly clients: Clients
   readonly damage: Damage
   readonly keyspace: Keyspace
@@ -131,6 +133,7 @@ export class Divergence {
     this.server.damage.withholdsData = true
     this.command = 'damaged-file'
     this.onEnd = onEnd
+    this.server.authority.review()
     this.onBegin()
   }
 
@@ -149,6 +152,7 @@ export class Divergence {
     this.command = null
     if (this.server.damage.withholdsData) this.onEnd?.()
     this.server.damage.withholdsData = false
+    this.server.authority.review()
   }
 
   /** Whether propagation-error-behavior ends the process for a failure. As in Redis, no writable replica. */

@@ -89,7 +89,7 @@ export class Engine<Parts extends object = object> {
     this.keyWaits = new KeyWaits(server, this, this.waiting)
     const retry = (client: Client, args: Args): void => this.retry(client, args)
     this.postponed = new Postponed(server, this.waiting, retry)
-    this.backpressure = new Backpressure(server, gates, this, retry)
+    this.backpressure = new Backpressure(server, this, retry)
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
     this.proxyLinks = new ProxyLinks(this.ctx, this.propagation, this.waiting)
     this.nested = new Nested(this)
@@ -462,12 +462,6 @@ export class Engine<Parts extends object = object> {
   }
 
   /** See `Caller`. */
-  startMonitor(client: Client): void {
-    this.server.monitors.add(client)
-    this.gates.refresh()
-  }
-
-  /** See `Caller`. */
   writesRefused(): string | null {
     return this.gates.writesRefused()
   }
@@ -480,12 +474,6 @@ export class Engine<Parts extends object = object> {
       this.router?.stats.answered(client, reply.length)
     }
     client.clear(replySkip)
-  }
-
-  /** The connection receives no further requests (RESET after MONITOR). */
-  stopMonitor(client: Client): void {
-    this.server.monitors.remove(client)
-    this.gates.refresh()
   }
 
   /** Forgets a closed connection. */

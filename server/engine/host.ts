@@ -25,7 +25,6 @@ interface HostEngine {
   readonly timer: { readonly since: number }
   readonly propagation: Propagation
   readonly closing: { checkOutput(client: Client): void }
-  stopMonitor(client: Client): void
   replicate(args: Args, isMessage: boolean): void
 }
 
@@ -105,7 +104,7 @@ export class ServerHost implements CommandHost {
 
   reset(client: Client): void {
     this.gates.discard(client)
-    this.engine.stopMonitor(client)
+    this.server.monitors.remove(client)
   }
 
   keepMessage(args: Args, isSharded: boolean): boolean {

@@ -23,6 +23,8 @@ export class MigratingKeys {
   private readonly keys = new Map<string, number>()
   private readonly inCluster: boolean
   readonly pausedSlots = new Set<number>()
+  /** Called when `size` may have become 0, or have left it; set by the gates. */
+  changed: () => void = () => {}
 
   constructor(inCluster: boolean) {
     this.inCluster = inCluster
@@ -34,10 +36,12 @@ export class MigratingKeys {
 
   pause(slots: readonly number[], on: boolean): void {
     for (const slot of slots) this.pausedSlots[on ? 'add' : 'delete'](slot)
+    this.changed()
   }
 
   add(key: Uint8Array): void {
     this.keys.set(latin1(key, 0, key.length), keySlot(key, 0, key.length))
+    if (this.keys.size === 1) this.changed()
   }
 
   has(key: string): boolean {
@@ -50,6 +54,7 @@ export class MigratingKeys {
 
   drop(key: Uint8Array): void {
     this.keys.delete(latin1(key, 0, key.length))
+    if (this.keys.size === 0) this.changed()
   }
 
   /** Whether the request, or one in the queue of an EXEC, has to wait. */

@@ -170,6 +170,8 @@ export class Server {
   startedOnWideFiles = false
   /** Called by CONFIG RESETSTAT, to reset counters that are kept elsewhere. */
   readonly onResetStats: (() => void)[] = []
+  /** Called when `busy` has changed; set by the gates. */
+  onBusy: () => void = () => {}
   /** See `outsideScript`. */
   private readonly deferred = new Set<() => void>()
 
@@ -233,6 +235,7 @@ export class Server {
   setBusy(reply: string | null): void {
     this.busy = reply
     this.links.pause(reply !== null)
+    this.onBusy()
   }
 
   /**
@@ -258,6 +261,13 @@ export class Server {
     this.loading = loading
     this.keyspace.state.loading = loading
     if (!loading) this.keyspace.state.streamEnds.loaded()
+    this.authority.review()
+  }
+
+  /** Only a primary expires keys, and logs writes of its own. */
+  setReplica(isReplica: boolean): void {
+    this.keyspace.state.isReplica = isReplica
+    this.authority.review()
   }
 
   /** Whether it has neither keys nor functions. */

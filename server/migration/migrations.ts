@@ -15,7 +15,6 @@ import { type ClientLimits, RespClient } from '../../shared/resp/client.ts'
 import { errors } from '../../shared/resp/errors.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import type { Words } from '../../shared/resp/request.ts'
-import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import { CONFLICT, type Yielding } from '../engine/router.ts'
 import type { Server } from '../engine/server.ts'
@@ -63,17 +62,15 @@ const KEPT_MOST = 64
 export class Migrations {
   private readonly server: Server
   private readonly engine: Engine
-  private readonly gates: Gates
   private readonly world: MigrationWorld
   /** Unused connections, the one unused for longest first. */
   private readonly kept: Target[] = []
   /** Number of connections in use. */
   private busy = 0
 
-  constructor(server: Server, engine: Engine, gates: Gates, world: MigrationWorld) {
+  constructor(server: Server, engine: Engine, world: MigrationWorld) {
     this.server = server
     this.engine = engine
-    this.gates = gates
     this.world = world
   }
 
@@ -86,7 +83,6 @@ export class Migrations {
   begin(request: MigrationRequest): void {
     // COPY leaves the keys here, so writes to them need not wait.
     if (!request.copy) for (const { key } of request.parcels) this.server.migratingKeys.add(key)
-    this.gates.refresh()
     new Migration(request, this, this.server.keyspace.state.primariesFollowed).start()
   }
 
@@ -136,7 +132,6 @@ export class Migrations {
     if (keep) this.keep(target)
     else target.client.destroy()
     if (!request.copy) for (const { key } of request.parcels) migratingKeys.drop(key)
-    this.gates.refresh()
     const { outcome, copy } = request
     if (!copy && keyspace.state.primariesFollowed !== migration.followed) error ??= errors.readOnly
     else if (!copy) this.remove(request.db, arrived)

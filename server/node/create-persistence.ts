@@ -47,8 +47,9 @@ export function createPersistence(
     manifests: new FileDisk(turns, files, null, () => false),
     appends: new AppendFiles(turns, files, ports.process.pid, text => server.logger.warning(text)),
   }
+  const diskChanged = gates.watchDisk(() => persistence.diskError())
   const changed = (): void => {
-    gates.refresh()
+    diskChanged()
     replication.wake()
   }
   const aof: Aof = new Aof(server, {
@@ -81,6 +82,5 @@ export function createPersistence(
     if (engine.propagation.inTransaction) return 'the commands of a transaction are not in it yet'
     return reloadAof(engine, disks.saves, position)
   }
-  gates.admission.diskError = () => persistence.diskError()
   return { persistence, disks }
 }

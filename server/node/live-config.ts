@@ -8,14 +8,12 @@ import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import type { Log } from '../../shared/ports/log.ts'
-import type { Gates } from '../engine/admission/gates.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Upkeep } from '../engine/upkeep.ts'
 import type { ServerCron } from '../scheduler/server-cron.ts'
 
 type LiveParts = {
   engine: Engine
-  gates: Gates
   upkeep: Upkeep
   cron: ServerCron
   files: Files
@@ -23,7 +21,7 @@ type LiveParts = {
 
 /** Applies the current configuration, and every later change. */
 export function applyConfig(parts: LiveParts): void {
-  const { engine, gates, upkeep, cron, files } = parts
+  const { engine, upkeep, cron, files } = parts
   const { server } = engine
   const { store, settings, logger } = server
   const refresh = (): void => {
@@ -38,7 +36,6 @@ export function applyConfig(parts: LiveParts): void {
     upkeep.configure()
     server.replicationLog.keep = settings.replBacklogSizeBytes
     cron.setFrequency(settings.hz)
-    gates.refresh()
   }
   refresh()
   store.onCommit(refresh)

@@ -13,6 +13,8 @@ import { visibleArg } from './redact.ts'
 const HIDDEN = flagBit.skip_monitor | flagBit.admin
 
 export class Monitors {
+  /** Called when one has come or gone; set by the gates. */
+  changed: () => void = () => {}
   private readonly clients: Clients
   private readonly clock: Clock
   private readonly watching = new Set<Client>()
@@ -28,10 +30,11 @@ export class Monitors {
 
   add(client: Client): void {
     this.watching.add(client)
+    this.changed()
   }
 
   remove(client: Client): void {
-    this.watching.delete(client)
+    if (this.watching.delete(client)) this.changed()
   }
 
   /** Sends a request that ran to the monitors. */

@@ -46,7 +46,7 @@ export class FormerData {
 
   /** Whether the keys may be removed now. If so, they have to be. */
   release(): boolean {
-    const { gates, history, saves, server } = this.wiring
+    const { history, saves, server } = this.wiring
     this.hadKeys = server.keyspace.keys() > 0
     this.awaits = this.hadKeys ? this.obstacle() : null
     this.putOffAt = this.wiring.now()
@@ -56,7 +56,6 @@ export class FormerData {
     history.known = false
     server.setLoading(true)
     saves.ownFiles.stopWalks()
-    gates.refresh()
     return true
   }
 
@@ -102,11 +101,10 @@ export class FormerData {
   }
 
   private resume(isKnown: boolean): void {
-    const { gates, history, server } = this.wiring
+    const { history, server } = this.wiring
     this.isAway = false
     history.known ||= isKnown && server.divergence.command === null
     server.setLoading(false)
-    gates.refresh()
     this.wiring.wake()
   }
 }

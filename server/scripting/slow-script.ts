@@ -99,7 +99,6 @@ export class SlowScript {
     const { entry } = this.frame!
     this.delay = { wait: new OutcomeWait(job.client), request: job.request.clone(), entry }
     server.setBusy(`BUSY Redis is busy running a script. You can only call ${command} or SHUTDOWN NOSAVE.`)
-    this.gates.refresh()
   }
 
   /** The first suspension: the command has not replied, and its client is blocked. */
@@ -137,7 +136,7 @@ export class SlowScript {
 
   /** A suspended job has ended: its client gets the reply, and all others are served again. */
   private ended(): void {
-    const { engine, gates } = this
+    const { engine } = this
     const { server, nested, waiting, keyWaits } = engine
     const { reply } = server
     const { client } = this.job!
@@ -145,7 +144,6 @@ export class SlowScript {
     const usec = this.elapsed()
     this.delay = null
     server.setBusy(null)
-    gates.refresh()
     const before = engine.enter(client)
     const muted = client.has(MUTED)
     if (muted) reply.mute()

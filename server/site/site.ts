@@ -228,7 +228,7 @@ export class Site implements SiteRules {
     this.told = told
     if (!hasChanged) return
     quorum.handle({ type: 'review' })
-    replication.wiring.gates.refresh()
+    server.authority.review()
     replication.wake()
     server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }

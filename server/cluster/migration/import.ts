@@ -100,7 +100,7 @@ export class SlotImport extends SlotAcceptance {
       ctx.logged = null
     }
     client.logged = server.replicationLog.end
-    gates.refresh()
+    gates.changed()
     if (error !== null) this.end('failed', error)
   }
 

@@ -141,10 +141,9 @@ export abstract class Job {
   /** Of its slots, only the requests for these wait. */
   protected pause(slots: readonly number[]): void {
     if (!this.holdsRequests) return
-    const { engine, gates } = this.parts
-    engine.server.migratingKeys.pause(this.slots, false)
-    engine.server.migratingKeys.pause(slots, true)
-    gates.refresh()
+    const { migratingKeys } = this.parts.engine.server
+    migratingKeys.pause(this.slots, false)
+    migratingKeys.pause(slots, true)
   }
 
   /** Ends the job, and returns false, if the data set is not the one that it began with. */

@@ -12,14 +12,14 @@ export const monitor = command<ServerContext>({
   summary: 'Shows this connection every request that others send, except administrative ones.',
   flags: ['admin', 'noscript', 'loading', 'stale'],
   route: 'node',
-  run({ client, engine, inTransaction, reply }) {
+  run({ client, inTransaction, reply, server }) {
     if (inTransaction) {
       reply.error("ERR MONITOR isn't allowed for DENY BLOCKING client")
       return
     }
     if (client.has(clientState.replica | clientState.monitor)) return
     client.set(clientState.monitor)
-    engine.startMonitor(client)
+    server.monitors.add(client)
     reply.ok()
   },
 })

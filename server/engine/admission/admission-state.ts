@@ -16,8 +16,6 @@ export interface AdmissionState {
   evictUntil(isEnough: () => boolean, bytes: number): void
   /** The error that refuses writes while saves or appends fail, or null. */
   diskError(): string | null
-  /** The error of a server that has to join its deployment first, or null. */
-  unfounded(): string | null
   /** Whether its site is not the active one of two. */
   isStandby?(): boolean
 }

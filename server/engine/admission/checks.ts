@@ -163,9 +163,8 @@ export class Checks {
     const { admission } = this
     if (this.server.damage.withholdsData && needsData(flags)) return WITHHELD
     // A standby that refuses clients for lack of data gets that data from this stream.
-    const unfounded = isStream ? null : admission.unfounded()
-    if (unfounded !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags))
-      return unfounded
+    const fence = isStream ? null : this.server.authority.refusal
+    if (fence !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags)) return fence
     if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.

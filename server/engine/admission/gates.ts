@@ -2,7 +2,7 @@
  * The longer of a request's two paths to its command: it makes every check in Redis's order; then the request
  * runs, is queued (MULTI) or is postponed (CLIENT PAUSE). `closed` holds the command flags that any check
  * might currently refuse; a request without them takes the short path and is not checked, unless memory is
- * over maxmemory.
+ * over maxmemory. The gates listen to everything that `closed` depends on.
  */
 
 import { type Client, clientState } from '../../../shared/client/client.ts'
@@ -53,8 +53,10 @@ export class Gates {
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
   ownDemands: OwnDemands
   readonly admission: AdmissionState
-  /** Null without quorum writes. */
+  /** Null without quorum writes; see `setQuorum`. */
   quorum: QuorumCheck | null
+  /** Whether the server is loading, fenced or a replica, as its authority has last told. */
+  private checksAll: boolean
   private readonly server: Server
 
   constructor(server: Server, admission: AdmissionState) {
@@ -67,29 +69,51 @@ export class Gates {
     this.server = server
     this.admission = admission
     this.quorum = null
-    server.keyspace.arena.onCrowded = () => this.refresh()
+    this.checksAll = false
     server.heapRoom.isMemoryFull = () => this.checks.full
-    server.pauses.changed = () => this.refresh()
-    if (server.router !== null) server.router.stats.onSwitched = () => this.refresh()
+    this.listen()
   }
 
-  /** Recomputes `closed`; called after every change that a check depends on. */
-  refresh(): void {
+  private listen(): void {
+    const { server } = this
+    const refresh = (): void => this.refresh()
+    server.authority.onChange.push(state => {
+      // The check of quorum writes deals with an unconfirmed primary.
+      this.checksAll = state !== 'primary' && state !== 'unconfirmed'
+      refresh()
+    })
+    server.store.onCommit(refresh)
+    server.onBusy = server.buffers.onTight = server.keyspace.arena.onCrowded = refresh
+    server.pauses.changed = server.monitors.changed = server.migratingKeys.changed = refresh
+    if (server.router !== null) server.router.stats.onSwitched = refresh
+  }
+
+  setQuorum(check: QuorumCheck | null): void {
+    this.quorum = check
+    this.refresh()
+  }
+
+  /** Sets the source of `AdmissionState.diskError`, and returns what that source calls after a change. */
+  watchDisk(diskError: () => string | null): () => void {
+    this.admission.diskError = diskError
+    return () => this.refresh()
+  }
+
+  private refresh(): void {
     const { server, admission } = this
     const { settings } = server
     let closed: number = flagBit.protected
     if (server.memoryLimit() === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
     this.nearLimit = server.keyspace.arena.used >= this.memoryMark
-    if (admission.diskError() !== null || admission.unfounded() !== null) closed |= -1
+    if (this.checksAll || admission.diskError() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
     if (server.keyspace.arena.crowded) closed |= writes
-    if (admission.isReplica() || server.pauses.deferring || server.damage.withholdsData) closed |= -1
     if (this.quorum !== null) closed |= this.quorum.flags
     if (server.busy !== null || server.buffers.isTight || server.router?.stats.enabled) closed |= -1
-    if (server.loading || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
+    if (server.pauses.deferring || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
     this.closed = closed
   }
 
@@ -171,7 +195,7 @@ export class Gates {
       admission.diskError() ??
       checks.noReplicas() ??
       checks.noWrites() ??
-      admission.unfounded() ??
+      (server.damage.withholdsData ? null : server.authority.refusal) ??
       this.quorum?.writesRefused() ??
       null
     )

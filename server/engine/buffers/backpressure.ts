@@ -1,7 +1,6 @@
 /** The parts that keep clients within their budget, as the engine sees them. */
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { Gates } from '../admission/gates.ts'
 import type { Server } from '../server.ts'
 import type { KeyWaits } from '../waiting/key-waits.ts'
 import type { Postponed } from '../waiting/postponed.ts'
@@ -27,10 +26,10 @@ export class Backpressure {
   private readonly server: Server
   private readonly postponed: Postponed
 
-  constructor(server: Server, gates: Gates, waits: Waits, retry: (client: Client, args: Args) => void) {
+  constructor(server: Server, waits: Waits, retry: (client: Client, args: Args) => void) {
     this.server = server
     this.postponed = waits.postponed
-    this.budget = new Budget(server, () => gates.refresh())
+    this.budget = new Budget(server)
     this.throttle = new Throttle(server, this.budget, waits, retry)
     this.slowClients = new SlowClients(server, this.budget)
   }

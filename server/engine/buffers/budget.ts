@@ -29,11 +29,9 @@ export class Budget {
   private flowingMax = 0
   private hasProxy = false
   private readonly server: Server
-  private readonly refreshGates: () => void
 
-  constructor(server: Server, refreshGates: () => void) {
+  constructor(server: Server) {
     this.server = server
-    this.refreshGates = refreshGates
     this.intake = new Intake({
       pause: (client, paused) => client.pause(pauseReason.intake, paused),
       isDelayed: () => false,
@@ -128,7 +126,7 @@ export class Budget {
     const { buffers } = this.server
     if (buffers.isTight === isTight) return
     buffers.isTight = isTight
-    this.refreshGates()
+    buffers.onTight()
   }
 
   // Input ---------------------------------------------------------------------------------------------------

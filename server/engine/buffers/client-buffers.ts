@@ -32,6 +32,8 @@ export class ClientBuffers {
   budget = 0
   /** Whether so much output waits that each request is checked. Set by `Budget`. */
   isTight = false
+  /** Called when `isTight` has changed; set by the gates. */
+  onTight: () => void = () => {}
   /** The part of `total` that waits for slow replicas, as of the last `weighAll` or `refresh`. */
   replicas = 0
   /** Those of the other connections that have one. */

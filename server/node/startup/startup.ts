@@ -82,7 +82,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
 }
 
 function* listen(parts: Parts, ports: NodePorts): Task {
-  const { server, gates, replication, quorum, sharing, listeners, shutdown, clusterMode } = parts
+  const { server, replication, quorum, sharing, listeners, shutdown, clusterMode } = parts
   check(loadUsers(server.host, server.store, server.logger))
   check(sharing?.load() ?? null)
   // Clients must neither see nor change incomplete data.
@@ -98,7 +98,6 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   sumFile.read(directory)
   check(quorum.load() ?? parts.deployment.load())
   parts.pairing.load()
-  gates.refresh()
   if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.
   shutdown.pidfile = ports.process.writePidFile()
@@ -117,14 +116,13 @@ function* askVoters({ deployment: { removal } }: Parts, { timers }: NodePorts): 
 
 /** Loads the data set from the append only file if it is on, else from the RDB file. */
 function* load(context: LoadContext): Task {
-  const { server, gates, replication } = context
+  const { server, replication } = context
   if (server.store.bool('appendonly')) yield* new AofLoad(context).run()
   else {
     const place = yield* loadRdb(context)
     if (place !== null) replication.restore(place)
   }
   server.setLoading(false)
-  gates.refresh()
 }
 
 function check(failure: string | null): void {

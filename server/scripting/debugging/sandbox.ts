@@ -36,7 +36,6 @@ function privateEngine(real: Engine): Engine {
     linkUp: () => true,
     awaitsData: () => false,
     goodReplicas: () => 0,
-    unfounded: () => null,
     makeRoom: () => true,
     evictUntil() {},
     diskError: () => null,

@@ -75,8 +75,8 @@ export const rules: Rule[] = [
   ]),
   rule('A server that refuses clients still applies the stream', /refused writes/, [
     'server/engine/admission/checks.ts',
-    'isStream ? null : admission.unfounded()',
-    'admission.unfounded()',
+    'isStream ? null : this.server.authority.refusal',
+    'this.server.authority.refusal',
   ]),
   rule('A member stays in a set that may have begun a later epoch', /the roles/, [
     LEARNING,

@@ -13,6 +13,7 @@ import type { Sessions } from '../../../server/node/sessions.ts'
 import { Sharing } from '../../../server/shared-config/sharing.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { ShutdownSignal } from '../../../shared/ports/process.ts'
+import { watchGates } from '../checkers/gates.ts'
 import { VirtualDisk, VirtualFiles } from './disk.ts'
 import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
@@ -78,6 +79,7 @@ export class Machine extends Host {
     const location = config.store.text('backup-to')
     const backupStore = location === '' ? undefined : this.storeAt(location).portOf(life)
     this.node = createNode(config, { ...ports, backupStore })
+    watchGates(this.node)
     this.onCreate(this.node)
     this.node.start({
       ready: () => {

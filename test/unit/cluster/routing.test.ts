@@ -34,7 +34,6 @@ class Room extends ServerRoom {
   /** MIGRATE is sending this key. */
   moving(key: string, on: boolean): void {
     this.server.migratingKeys[on ? 'add' : 'drop'](Buffer.from(key))
-    this.gates.refresh()
     this.engine.endTurn()
   }
 }

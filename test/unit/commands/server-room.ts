@@ -108,7 +108,6 @@ export class ServerRoom {
       primary: () => 'primary:6379',
       linkUp: () => true,
       makeRoom: () => this.makeRoom(),
-      unfounded: () => null,
       diskError: () => this.diskError(),
     })
     this.server.replicationLog.mode({ backlog: true })
@@ -217,8 +216,7 @@ export class ServerRoom {
   setReplica(isReplica: boolean): void {
     if (isReplica) this.server.keyspace.state.primariesFollowed++
     this.isReplica = isReplica
-    this.server.keyspace.state.isReplica = isReplica
-    this.gates.refresh()
+    this.server.setReplica(isReplica)
   }
 
   private below(bound: number): number {

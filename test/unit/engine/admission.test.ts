@@ -8,10 +8,10 @@ const PREVIOUS = '-EXECABORT Transaction discarded because of previous errors.'
 test('the disk fails at queueing, or between queueing and EXEC', () => {
   const room = new ServerRoom()
   let error: string | null = 'MISCONF cannot save'
-  room.diskError = () => error
+  const changed = room.gates.watchDisk(() => error)
   const fail = (text: string | null) => {
     error = text
-    room.gates.refresh()
+    changed()
   }
   fail('MISCONF cannot save')
   expect(['MULTI', 'GET x', 'SET x 1', 'EXEC'].map(line => room.say(line))).toEqual([
@@ -38,7 +38,6 @@ test('the data set is loaded at queueing, or between queueing and EXEC', () => {
   const room = new ServerRoom()
   const load = (loading: boolean) => {
     room.server.setLoading(loading)
-    room.gates.refresh()
   }
   const LOADING = 'LOADING Redis is loading the dataset in memory'
   expect(['MULTI', 'GET x'].map(line => room.say(line)).at(-1)).toBe('+QUEUED')

@@ -8,9 +8,8 @@ const MIB = 1 << 20
 /** When this many MiB are left. */
 function roomWith(mib: number): ServerRoom {
   const room = new ServerRoom()
-  const { server, gates } = room
+  const { server } = room
   server.store.set([['maxmemory', String(server.usedMemory() + mib * MIB)]])
-  gates.refresh()
   room.makeRoom = () => server.usedMemory() <= server.settings.maxmemoryBytes
   return room
 }

@@ -5,7 +5,7 @@ test('a line of MONITOR has microseconds, those of its own moment', () => {
   const room = new ServerRoom()
   const monitor = room.connect()
   room.say('RESET', monitor)
-  room.engine.startMonitor(monitor)
+  room.server.monitors.add(monitor)
   room.server.parts.clock.wallUs = () => 1_700_000_000_000_042
   room.heard(monitor)
   room.say('PING')

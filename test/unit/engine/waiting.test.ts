@@ -318,7 +318,7 @@ test('a reply that is to be skipped is skipped when it comes', () => {
 test('monitors see a waiting command once', () => {
   const room = newRoom()
   const [a, monitor] = [room.connect(), room.connect()]
-  room.engine.startMonitor(monitor)
+  room.server.monitors.add(monitor)
   monitor.set(clientState.monitor)
   room.say('TAKE k 0', a)
   room.say('SET k 1')
@@ -329,7 +329,6 @@ test('the gates stand before a command that runs again', () => {
   const room = newRoom()
   const [a, b] = [room.connect(), room.connect()]
   room.server.store.set([['maxmemory', '1gb']])
-  room.gates.refresh()
   room.say('PASS k l 0', a)
   room.makeRoom = () => false
   // Like our primary's stream, without gates.

@@ -198,8 +198,7 @@ test('a damaged file is a warning until it is repaired', () => {
 
 test('a replica that withholds its data takes no clients, and is not called diverged', () => {
   const [, b] = new Trio('', 2).servers
-  b.node.server.damage.withholdsData = true
-  b.node.server.divergence.command = 'damaged-file'
+  b.node.server.divergence.withhold()
   expect(seen(b)).toMatchObject({ status: 'warning', codes: ['data-withheld'], ready: false, serving: false })
 })
 

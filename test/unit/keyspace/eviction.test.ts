@@ -14,7 +14,6 @@ function start(policy: string, options: Record<string, string> = {}): { room: Se
 /** Sets the limit to the memory in use plus this many bytes. */
 function limit(room: ServerRoom, more: number): void {
   room.server.store.set([['maxmemory', String(room.server.usedMemory() + more)]])
-  room.gates.refresh()
 }
 
 const keys = (room: ServerRoom): Set<string> =>

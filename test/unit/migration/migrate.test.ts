@@ -50,7 +50,7 @@ class Scene implements MigrationWorld {
   private timers: { at: number; act: () => void }[] = []
 
   constructor() {
-    this.migrations = new Migrations(this.room.server, this.room.engine, this.room.gates, this)
+    this.migrations = new Migrations(this.room.server, this.room.engine, this)
     Object.assign(this.room.engine.ctx.node, { migrations: this.migrations })
   }
 

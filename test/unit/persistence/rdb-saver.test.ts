@@ -254,7 +254,6 @@ describe('a save that fails', () => {
     const { room } = failed({ save: '3600 1' }, false)
     expect(room.say('SET a 1')).toBe(`-${errors.misconf}`)
     room.server.store.set([[name, value]])
-    room.gates.refresh()
     expect(room.say('SET a 1')).toBe('+OK')
     expect(room.say('PING')).toBe('+PONG')
   })

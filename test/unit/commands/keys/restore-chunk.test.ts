@@ -140,7 +140,6 @@ test('a value counts once towards maxmemory, and its chunks are refused above th
   expect(server.countedMemory() - counted).toBeLessThan(0.7 * (room.usedAtRest() - used))
   room.makeRoom = () => false
   server.store.set([['maxmemory', '1']])
-  room.gates.refresh()
   expect(room.sendUntil()).toMatch(/^-OOM/)
 })
 
