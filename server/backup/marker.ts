@@ -2,7 +2,7 @@
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { DEMOTION_MS, mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
+import { DEMOTION_MS, mayBeReplaced } from '../engine/admission/quiet-log.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
 import type { Quorum } from '../quorum/quorum.ts'
@@ -89,7 +89,8 @@ export class Marker {
   mayMark(): boolean {
     const { cluster, quorum } = this.parts
     const { keyspace } = this.server
-    if (!mayAppend(this.server, 'mark') || (quorum.enforced && quorum.state !== 'leader')) return false
+    if (!this.server.authority.may('append-note') || (quorum.enforced && quorum.state !== 'leader'))
+      return false
     if (cluster === null) return true
     const { facts, myself } = cluster.state
     if (!myself.isPrimary || !facts.migrations.isRecovered || !facts.syncSet.mayTakeEpoch()) return false

@@ -6,7 +6,6 @@
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClusterNode } from '../cluster/cluster-node.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import { NO_ANSWER } from '../peers/links.ts'
 import type { Local } from '../peers/local.ts'
 import { type Answer, isRefusal, type Peers } from '../peers/peers.ts'
@@ -90,7 +89,7 @@ export class AntiEntropy<Entry extends Stamped> {
   /** Except those that a newer change has replaced here meanwhile. */
   private restamp(own: readonly Entry[], rivals: Rivals): Entry[] {
     const { codec, local } = this
-    if (!mayAppend(local.server, 'setting')) return []
+    if (!local.server.authority.may('append-setting')) return []
     const again = own.flatMap(entry => {
       const [present, rival = ''] = [codec.map.get(entry), rivals.get(keyOf(entry))]
       if (rival <= entry.stamp || present?.stamp !== entry.stamp) return []

@@ -13,7 +13,7 @@ import {
 } from '../../shared/replication/deployment.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
 import { logTogether } from '../catalog/logging.ts'
-import { mayAppend, mayBeReplaced } from '../engine/admission/may-append.ts'
+import { mayBeReplaced } from '../engine/admission/quiet-log.ts'
 import type { Server } from '../engine/server.ts'
 import { nameOf } from '../peers/address.ts'
 import { isPaired, isPassive } from '../quorum/core/site-state.ts'
@@ -229,7 +229,7 @@ export class Deployment implements Roster {
   /** On a primary: logs a record that the data lacks, and keeps the servers' entries current. */
   private maintain(): void {
     const { record, server } = this
-    if (record === null || !this.isServing || !mayAppend(server) || mayBeReplaced(server)) return
+    if (record === null || !this.isServing || !server.authority.may('append') || mayBeReplaced(server)) return
     if (record !== this.logged) return this.log(record)
     const next = this.isConfirmed ? tracked(record, this.present) : record
     // A replica may announce any text as its address.
@@ -294,7 +294,7 @@ export class Deployment implements Roster {
   private take(record: DeploymentRecord, refusal: string | null, prepare?: () => void): string | null {
     const error = this.errorIn(record) ?? refusal
     if (error !== null) return error
-    if (!mayAppend(this.server) || this.server.damage.withholdsData)
+    if (!this.server.authority.may('append') || this.server.damage.withholdsData)
       return 'TRYAGAIN this server takes no writes now'
     prepare?.()
     this.log(record)

@@ -7,7 +7,7 @@ import { applyPolicy, Eviction, type EvictionHost } from '../keyspace/eviction/e
 import { ExpireCycle } from '../keyspace/expiry/expire-cycle.ts'
 import { FieldExpireCycle } from '../keyspace/expiry/field-expire-cycle.ts'
 import { OwnExpiryCycle } from '../keyspace/expiry/own-expiry-cycle.ts'
-import { mayBeReplaced } from './admission/may-append.ts'
+import { mayBeReplaced } from './admission/quiet-log.ts'
 import { evictionPolicy, importRole } from './import-mode.ts'
 import type { Server } from './server.ts'
 import { SLICE_US } from './slices.ts'

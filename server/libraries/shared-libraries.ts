@@ -8,7 +8,6 @@ import type { Done } from '../catalog/forwarding.ts'
 import { logTogether } from '../catalog/logging.ts'
 import { DROP_MS, stampOf, timeOf } from '../catalog/stamp.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { ServerContext } from '../engine/context.ts'
 import { KIND_BYTES_MAX } from '../engine/metadata/metadata.ts'
 import type { Local } from '../peers/local.ts'
@@ -59,7 +58,7 @@ export class SharedLibraries {
   cron(): void {
     const { server } = this.local
     this.peers.tick(SILENCE_MS)
-    if (!mayAppend(server)) return
+    if (!server.authority.may('append')) return
     this.map.refresh()
     this.shards.cron()
     if (this.local.now() < this.cleansAt) return

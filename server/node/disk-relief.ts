@@ -7,7 +7,6 @@
  * shows nothing of its disk, and keeps writes less safely: it counts only while our disk hangs.
  */
 import type { Log } from '../../shared/ports/log.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Progress } from '../health/progress.ts'
 import { nameOf } from '../peers/address.ts'
 import type { Quorum } from '../quorum/quorum.ts'
@@ -77,7 +76,7 @@ export class DiskRelief {
 
   private logProbe(): void {
     const { replication, server } = this.quorum
-    if (replication.primary.peers.size === 0 || !mayAppend(server)) return
+    if (replication.primary.peers.size === 0 || !server.authority.may('append')) return
     server.replicationLog.appendInert(PING)
     this.probe = server.replicationLog.end
     this.probedAt = this.turns.nowMs()

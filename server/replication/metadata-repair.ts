@@ -7,7 +7,6 @@
  * with another than its primary's, the primary logs all entries again. That is needless, and harmless, when
  * the replica is merely behind.
  */
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -26,7 +25,7 @@ export class MetadataRepair {
 
   /** At the end of a turn, outside scripts. A replica keeps the debt until it is a primary. */
   work(): void {
-    if (!this.isDue || !mayAppend(this.wiring.server)) return
+    if (!this.isDue || !this.wiring.server.authority.may('append')) return
     const { metadata, replicationLog } = this.wiring.server
     const { propagation } = this.wiring.engine
     this.isDue = false

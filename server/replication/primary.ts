@@ -5,7 +5,6 @@
 
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import { Feeder } from './feeder.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
@@ -209,7 +208,7 @@ export class Primary {
   /** Adds a keepalive to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
     const { replicationLog } = this.wiring.server
-    if (this.peers.size === 0 || !mayAppend(this.wiring.server, 'admitted')) return
+    if (this.peers.size === 0 || !this.wiring.server.authority.may('append-admitted')) return
     replicationLog.appendInert(bytes)
     this.wiring.wake()
   }

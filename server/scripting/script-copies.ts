@@ -3,7 +3,6 @@
  * scripts that such clients use are copied into the metadata, where the next primary finds them.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import type { Script } from './script-cache.ts'
 
@@ -43,7 +42,8 @@ export class ScriptCopies {
     if (this.copied.has(script) || confirmation.replicas.size === 0 || body.length > SCRIPT_BYTES_MAX)
       return true
     if ((metadata.get(KIND, name) ?? metadata.get('script', name)) !== undefined) return true
-    if (!mayAppend(this.server, 'setting') || !(isByDigest || this.fits(body, EVAL_SHARE))) return false
+    if (!this.server.authority.may('append-setting') || !(isByDigest || this.fits(body, EVAL_SHARE)))
+      return false
     for (const oldest of this.fits(body, 1) ? [] : metadata.entries(KIND))
       if (!this.fits(body, 1)) metadata.delete(KIND, oldest[0])
     metadata.set(KIND, name, latin1(body))
@@ -62,7 +62,7 @@ export class ScriptCopies {
   /** SCRIPT FLUSH. */
   clear(): void {
     const { metadata } = this.server
-    if (mayAppend(this.server, 'mark'))
+    if (this.server.authority.may('append-note'))
       for (const [name] of metadata.entries(KIND)) metadata.delete(KIND, name)
   }
 }

@@ -8,7 +8,6 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import { logTogether } from '../catalog/logging.ts'
 import { follows, stampOf, timeOf } from '../catalog/stamp.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Server } from '../engine/server.ts'
 import type { Local } from '../peers/local.ts'
 import { shown } from '../replication/handshake.ts'
@@ -356,7 +355,12 @@ export class SharedState {
     if (unlogged.size === 0 && !announces) return
     // A transaction may begin a pause itself, and its reply counts on the log.
     const { inTransaction } = this.local.replication.wiring.engine.propagation
-    if (!mayAppend(server, inTransaction && server.clients.current !== null ? 'admitted' : 'setting')) return
+    if (
+      !server.authority.may(
+        inTransaction && server.clients.current !== null ? 'append-admitted' : 'append-setting',
+      )
+    )
+      return
     logTogether(this.local, () => {
       if (announces) metadata.set('setting', PROMOTED, '')
       for (const topic of [...unlogged.values()]) {

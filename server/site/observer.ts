@@ -1,7 +1,6 @@
 /** Copies what the decisions about sites need to know out of the live server. */
 import { readSiteRecord, type SiteRecord } from '../../shared/replication/sites.ts'
 import type { Deployment } from '../deployment/deployment.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { governs } from '../quorum/sync-set.ts'
 import type { Facts, Greeting } from './core/facts.ts'
@@ -80,7 +79,7 @@ export class SiteObserver {
       isLeader,
       isBacking,
       isIdle: !isBacking && core.leadership.election === null,
-      mayAppend: mayAppend(server),
+      mayAppend: server.authority.may('append'),
       priority: server.settings.replicaPriority,
       link: {
         host: link.host,

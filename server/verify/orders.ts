@@ -1,7 +1,6 @@
 /** How the primary's orders enter its log, and who gets them. */
 import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
-import { mayAppend } from '../engine/admission/may-append.ts'
 import { controlRecord } from '../log/control-records.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Order } from './messages.ts'
@@ -32,7 +31,7 @@ export function standbysOf({ quorum }: VerifyParts): DeploymentMember[] {
 
 export function mayOrder({ quorum, replication, server }: VerifyParts): boolean {
   const isBetweenCommands = server.busy === null && !replication.wiring.engine.propagation.inTransaction
-  return isBetweenCommands && mayAppend(server) && (!quorum.governs || quorum.state === 'leader')
+  return isBetweenCommands && server.authority.may('append') && (!quorum.governs || quorum.state === 'leader')
 }
 
 export function logOrder(parts: VerifyParts, order: Order): void {

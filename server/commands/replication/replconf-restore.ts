@@ -11,7 +11,6 @@
 
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const TEXT_MAX = 1024
@@ -55,7 +54,7 @@ function refusal({ node: { quorum, replication }, server }: NodeContext): string
     return 'ERR A restore cannot be announced in a transaction'
   if (server.loading) return errors.loading
   if (replication.isReplica()) return errors.readOnly
-  if (!mayAppend(server) || (quorum.enforced && quorum.state !== 'leader'))
+  if (!server.authority.may('append') || (quorum.enforced && quorum.state !== 'leader'))
     return 'TRYAGAIN This server takes no writes now'
   return server.busy
 }

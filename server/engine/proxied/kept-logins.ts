@@ -7,7 +7,6 @@ import { couldLogInAgain, proofOf } from '../../../shared/acl/log-in.ts'
 import { hashOf, type User } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
-import { mayAppend } from '../admission/may-append.ts'
 import type { Server } from '../server.ts'
 
 /** An entry has the session's ID as its name. */
@@ -65,7 +64,7 @@ export class KeptLogins {
     this.seenUsers = users
     const isDue = metadata.count(KIND) > 0 && keyspace.state.steadyNow - this.reviewedAt >= REVIEW_MS
     if (users === this.reviewedUsers && !isDue) return
-    if (!mayAppend(this.server) || confirmation.commit.rule?.mayReply() === false) return
+    if (!this.server.authority.may('append') || confirmation.commit.rule?.mayReply() === false) return
     for (const [id, session] of users === this.reviewedUsers ? [] : open) this.note(id, session)
     this.prune(open, killed, isDue ? 1 : 0)
     this.reviewedUsers = users

@@ -2,7 +2,7 @@
 
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { NO_SESSION, RELEASED_MIN, Replies } from '../../log/session-table.ts'
-import { logsMessages, mayAppend } from '../admission/may-append.ts'
+import { logsMessages } from '../admission/quiet-log.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
@@ -96,7 +96,7 @@ export class ProxyLinks {
     const { confirmation, sessionTable } = this.server
     const before = this.absentS
     this.absentS = new Map()
-    if (!mayAppend(this.server) || confirmation.commit.rule?.mayReply() === false) return
+    if (!this.server.authority.may('append') || confirmation.commit.rule?.mayReply() === false) return
     for (const [id, { bytes, last }] of sessionTable.entries) {
       if (this.open.has(id) || (bytes.length < RELEASED_MIN && !sessionTable.parts.sessions.has(id))) continue
       const seconds = before.get(id) ?? 0
@@ -127,7 +127,7 @@ export class ProxyLinks {
 
   /** Whether a resume token would be worthless now, because the log cannot get the first trailer. */
   get awaitsTable(): boolean {
-    return this.reign.setId() !== '' && !this.hasTable && !mayAppend(this.server, 'mark')
+    return this.reign.setId() !== '' && !this.hasTable && !this.server.authority.may('append-note')
   }
 
   private get hasTable(): boolean {
@@ -153,7 +153,7 @@ export class ProxyLinks {
   private logAlone(id: string, replies: Replies | null = null): boolean {
     const { server, propagation } = this
     // The first trailer does not wait for CLIENT PAUSE, during which a new session may read.
-    const mayLog = mayAppend(server, this.hasTable || this.reign.setId() === '' ? 'change' : 'mark')
+    const mayLog = server.authority.may(this.hasTable || this.reign.setId() === '' ? 'append' : 'append-note')
     if (!mayLog || !server.replicationLog.active || propagation.inTransaction) return false
     const { end } = server.replicationLog
     this.batch.add(id, id === NO_SESSION ? this.lastMessage() : (replies?.last ?? 0), replies, 0)

@@ -26,7 +26,6 @@ import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
 import type { Routed } from '../../engine/above.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -101,7 +100,7 @@ export class ClusterMode implements BusPort {
     this.role.migrations = this.migrations
     const { openSlots } = router
     openSlots.syncSet = this.shard
-    openSlots.mayLog = () => mayAppend(server) && this.shard.mayTakeEpoch()
+    openSlots.mayLog = () => server.authority.may('append') && this.shard.mayTakeEpoch()
     this.shard.onLossAccepted = () => openSlots.lossAccepted()
     this.role.arrivingSlots = () => openSlots.arriving
     parts.cron.listeners.push(() => openSlots.prune())

@@ -6,7 +6,6 @@ import { NodeFlag } from '../../cluster/cluster-node.ts'
 import type { Patience, ShardLog } from '../../cluster/migration/safe-point.ts'
 import { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import type { Gates } from '../../engine/admission/gates.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { OffsetWaiter } from '../../log/confirmation.ts'
 import { mayLogEval } from '../../log/renamed-commands.ts'
@@ -86,7 +85,7 @@ function shardLogOf(
 ): ShardLog {
   const { confirmation, replicationLog, settings } = server
   return {
-    mayLog: () => mayAppend(server) && shard.mayTakeEpoch(),
+    mayLog: () => server.authority.may('append') && shard.mayTakeEpoch(),
     secure(patience, done) {
       if (shard.governs) return shard.whenCommitted(done)
       const isThorough = patience === 'thorough'

@@ -10,7 +10,6 @@ import type { Args } from '../../../shared/resp/args.ts'
 import type { AntiEntropy } from '../../catalog/anti-entropy.ts'
 import { afterForwarding, type Done, NEW_PRIMARY, replyAfter } from '../../catalog/forwarding.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Local } from '../../peers/local.ts'
 import type { Peers } from '../../peers/peers.ts'
@@ -100,7 +99,8 @@ export class Changes {
     if (adds) lexicon.checkWords(dictionary, words)
     let count = 0
     const step = (from: number, done: Done): void => {
-      if (state.primariesFollowed !== followed || !mayAppend(local.server)) return done(INTERRUPTED)
+      if (state.primariesFollowed !== followed || !local.server.authority.may('append'))
+        return done(INTERRUPTED)
       const to = from + BATCH_WORDS
       const batch = words.slice(from, to)
       let changes: Change[]
@@ -158,7 +158,7 @@ export class Changes {
   private drop(index: string, done: Done): void {
     const { antiEntropy, local, register, search } = this.around
     if (local.server.keyspace.state.isReplica) return this.forward(['FT.DROPINDEX', index], done)
-    if (!mayAppend(local.server))
+    if (!local.server.authority.may('append'))
       return done('TRYAGAIN The documents are deleted, but writes are paused: the index stays')
     const { catalog } = search
     antiEntropy.spread(

@@ -5,7 +5,6 @@
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import { replyAfter } from '../../catalog/forwarding.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { requestOf } from '../../engine/metadata/format.ts'
 import type { Server } from '../../engine/server.ts'
@@ -43,7 +42,7 @@ export class Flushes {
     replyAfter(ctx, done => {
       let areAllFlushed = true
       const end = (): void => {
-        if (!areAllFlushed || !this.isFlushed || !mayAppend(this.server)) return done(null)
+        if (!areAllFlushed || !this.isFlushed || !this.server.authority.may('append')) return done(null)
         antiEntropy.spread(register.record(dropAll), () => done(null))
       }
       if (left.size === 0) end()

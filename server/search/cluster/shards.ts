@@ -7,7 +7,6 @@ import { errors } from '../../../shared/resp/errors.ts'
 import { AntiEntropy } from '../../catalog/anti-entropy.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import { mayAppend } from '../../engine/admission/may-append.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Local } from '../../peers/local.ts'
 import { type Answer, Peers } from '../../peers/peers.ts'
@@ -87,7 +86,7 @@ export class Shards {
     const { antiEntropy, local, register } = this
     this.peers.tick(SILENCE_MS, UNUSED_MS)
     this.parts.cron()
-    if (!mayAppend(local.server)) return
+    if (!local.server.authority.may('append')) return
     antiEntropy.spread(register.stampFlush())
     if (local.now() >= this.cleanedAt + CLEANING_MS) {
       this.cleanedAt = local.now()

@@ -1,20 +1,5 @@
-/** Whether a server may add something to its log now that no client has written. */
+/** What a primary keeps out of its log for a while, although its authority would let it append that. */
 import type { Server } from '../server.ts'
-
-/**
- * - `change`: of data or metadata. It waits for every pause, like a client's write.
- * - `setting`: of a user, a directive or a script. It waits for every pause but an operator's CLIENT PAUSE.
- * - `mark`: a moment for backups. It waits only for pauses in which others compare offsets.
- * - `admitted`: a keepalive, or part of a request that is running. It waits for no pause.
- */
-type Addition = 'change' | 'setting' | 'mark' | 'admitted'
-
-export function mayAppend({ keyspace, loading, pauses }: Server, addition: Addition = 'change'): boolean {
-  if (keyspace.state.isReplica || loading || pauses.frozen) return false
-  if (addition === 'setting') return !pauses.holdsSettings
-  if (addition === 'mark') return !pauses.holdsOffset
-  return addition === 'admitted' || pauses.until === 0
-}
 
 /** Whether a message that a client publishes now becomes a part of the log. */
 export function logsMessages(server: Server): boolean {
