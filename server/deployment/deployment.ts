@@ -149,16 +149,14 @@ export class Deployment implements Roster {
     return this.hasEarlierData || server.keyspace.keys() > 0 ? 'unrecorded' : 'unfounded'
   }
 
-  private get isServing(): boolean {
-    const { enforced, replication, state } = this.quorum
-    const { damage, loading } = this.server
-    return !replication.isReplica() && !loading && !damage.withholdsData && (!enforced || state === 'leader')
-  }
-
   private get isConfirmed(): boolean {
     const { loggedBy, quorum } = this
     if (this.isRemoved) return false
-    if (!this.isServing || this.record !== this.logged || loggedBy?.history !== quorum.replication.history.id)
+    if (
+      !this.server.authority.leads ||
+      this.record !== this.logged ||
+      loggedBy?.history !== quorum.replication.history.id
+    )
       return false
     return quorum.enforced ? this.server.confirmation.commit.offset >= loggedBy.offset : this.kept !== null
   }
@@ -229,7 +227,13 @@ export class Deployment implements Roster {
   /** On a primary: logs a record that the data lacks, and keeps the servers' entries current. */
   private maintain(): void {
     const { record, server } = this
-    if (record === null || !this.isServing || !server.authority.may('append') || mayBeReplaced(server)) return
+    if (
+      record === null ||
+      !server.authority.leads ||
+      !server.authority.may('append') ||
+      mayBeReplaced(server)
+    )
+      return
     if (record !== this.logged) return this.log(record)
     const next = this.isConfirmed ? tracked(record, this.present) : record
     // A replica may announce any text as its address.
@@ -253,7 +257,7 @@ export class Deployment implements Roster {
     const { present, quorum, record: own } = this
     // Whoever skips a generation has seen a founding after ours: we run on a backup from before it.
     const last = own !== null && record.generation > own.generation + 1 && !quorum.governs ? null : own
-    if (last !== null && ((this.isServing && this.kept !== null) || quorum.governs))
+    if (last !== null && ((this.server.authority.leads && this.kept !== null) || quorum.governs))
       return 'ERR the deployment is founded already'
     if (this.state === 'outsider' || quorum.state === 'outsider')
       return 'ERR the deployment is founded already: other servers have its data, which this one lacks'
@@ -294,8 +298,7 @@ export class Deployment implements Roster {
   private take(record: DeploymentRecord, refusal: string | null, prepare?: () => void): string | null {
     const error = this.errorIn(record) ?? refusal
     if (error !== null) return error
-    if (!this.server.authority.may('append') || this.server.damage.withholdsData)
-      return 'TRYAGAIN this server takes no writes now'
+    if (!this.server.authority.may('append')) return 'TRYAGAIN this server takes no writes now'
     prepare?.()
     this.log(record)
     this.review()

@@ -11,9 +11,9 @@ import { type Damage, STARTED_DAMAGED } from './damage.ts'
  * What a server does by itself, outside the checks that a client's request passes.
  *
  * Any server with the role of primary may append to its log, even if it is unconfirmed or fenced: a new
- * leader is confirmed, and an empty server is founded, by what it appends. These differ only in their pauses.
- * - `append`: a change of data or metadata. It waits for every pause, like a client's write.
- * - `append-setting`: a user, a directive or a script. It waits for all but an operator's CLIENT PAUSE.
+ * leader is confirmed, and an empty server is founded, by what it appends. These differ in what they wait for.
+ * - `append`: a change of data or metadata. It needs whole data, and waits for every pause.
+ * - `append-setting`: a user, a directive or a script. It waits for all pauses but an operator's CLIENT PAUSE.
  * - `append-note`: something that changes no data. It waits only while other servers compare offsets.
  * - `append-admitted`: a keepalive, or a part of a request that is running. It waits for no pause.
  *
@@ -92,7 +92,7 @@ export class Authority {
   }
 
   may(act: Act): boolean {
-    const { keyspace, loading, pauses } = this.server
+    const { damage, keyspace, loading, pauses } = this.server
     const { isReplica } = keyspace.state
     if (loading) return false
     if (act === 'archive') return isReplica || this.fence === null
@@ -100,7 +100,7 @@ export class Authority {
     if ((act === 'write' || act === 'mark') && this.state !== 'primary') return false
     if (act === 'append-setting') return !pauses.holdsSettings
     if (act === 'append-note' || act === 'mark') return !pauses.holdsOffset
-    return act === 'append-admitted' || pauses.until === 0
+    return act === 'append-admitted' || (pauses.until === 0 && !damage.withholdsData)
   }
 
   /**

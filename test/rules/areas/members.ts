@@ -32,7 +32,7 @@ export const rules: Rule[] = [
     'the first sync set has the member IDs of the record',
     'with a server that has only the record',
     /the read: expected '\$-1'/,
-    [DEPLOYMENT, 'record === null || !this.isServing ||', 'record === null ||'],
+    [DEPLOYMENT, 'record === null || !server.authority.leads ||', 'record === null ||'],
     [DEPLOYMENT, 'this.isConfirmed ? tracked', 'true ? tracked'],
   ),
   rule(
