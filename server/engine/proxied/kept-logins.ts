@@ -57,14 +57,14 @@ export class KeptLogins {
 
   /** Both are by the IDs of sessions. */
   cron(open: ReadonlyMap<string, OpenSession>, killed: ReadonlySet<string>): void {
-    const { confirmation, host, keyspace, metadata } = this.server
+    const { authority, host, keyspace, metadata } = this.server
     const users = host.users.snapshot()
     if (users !== this.seenUsers)
       for (const user of users.values()) this.seenAt.getOrInsert(user, keyspace.state.steadyNow)
     this.seenUsers = users
     const isDue = metadata.count(KIND) > 0 && keyspace.state.steadyNow - this.reviewedAt >= REVIEW_MS
     if (users === this.reviewedUsers && !isDue) return
-    if (!this.server.authority.may('append') || confirmation.commit.rule?.mayReply() === false) return
+    if (!authority.may('write')) return
     for (const [id, session] of users === this.reviewedUsers ? [] : open) this.note(id, session)
     this.prune(open, killed, isDue ? 1 : 0)
     this.reviewedUsers = users

@@ -93,10 +93,10 @@ export class ProxyLinks {
 
   /** Their entries stay, so a proxy that does come back learns that its outcomes are unknown. */
   private releaseAbandoned(): void {
-    const { confirmation, sessionTable } = this.server
+    const { authority, sessionTable } = this.server
     const before = this.absentS
     this.absentS = new Map()
-    if (!this.server.authority.may('append') || confirmation.commit.rule?.mayReply() === false) return
+    if (!authority.may('write')) return
     for (const [id, { bytes, last }] of sessionTable.entries) {
       if (this.open.has(id) || (bytes.length < RELEASED_MIN && !sessionTable.parts.sessions.has(id))) continue
       const seconds = before.get(id) ?? 0
