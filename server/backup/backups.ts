@@ -228,6 +228,7 @@ export class Backups implements Member {
     this.bound()
     const hasRested = this.isResting
     if (this.rests()) return
+    if (!server.authority.may('archive')) return this.forget()
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
     this.obey(hasRested)
@@ -345,7 +346,7 @@ export class Backups implements Member {
    */
   private get isLeftAlone(): boolean {
     const { quorum, turns } = this.parts
-    if (quorum.state === 'leader' && quorum.founding.site?.isSealed) return this.archived !== null
+    if (this.server.authority.leads && quorum.founding.site?.isSealed) return this.archived !== null
     return (
       quorum.state === 'isolated' && this.archived !== null && this.marker.appointment.isVacant(turns.nowMs())
     )

@@ -87,10 +87,9 @@ export class Marker {
 
   /** Not on a primary whose data or slots may be out of date. */
   mayMark(): boolean {
-    const { cluster, quorum } = this.parts
-    const { keyspace } = this.server
-    if (!this.server.authority.may('append-note') || (quorum.enforced && quorum.state !== 'leader'))
-      return false
+    const { cluster } = this.parts
+    const { authority, keyspace } = this.server
+    if (!authority.may('mark')) return false
     if (cluster === null) return true
     const { facts, myself } = cluster.state
     if (!myself.isPrimary || !facts.migrations.isRecovered || !facts.syncSet.mayTakeEpoch()) return false

@@ -29,9 +29,9 @@ export function standbysOf({ quorum }: VerifyParts): DeploymentMember[] {
   return standby ? membersOf(standby, 'server') : []
 }
 
-export function mayOrder({ quorum, replication, server }: VerifyParts): boolean {
+export function mayOrder({ replication, server }: VerifyParts): boolean {
   const isBetweenCommands = server.busy === null && !replication.wiring.engine.propagation.inTransaction
-  return isBetweenCommands && server.authority.may('append') && (!quorum.governs || quorum.state === 'leader')
+  return isBetweenCommands && server.authority.may('write')
 }
 
 export function logOrder(parts: VerifyParts, order: Order): void {

@@ -49,12 +49,11 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
   ctx.reply.integer(undoMs)
 }
 
-function refusal({ node: { quorum, replication }, server }: NodeContext): string | null {
+function refusal({ node: { replication }, server }: NodeContext): string | null {
   if (replication.wiring.engine.propagation.inTransaction)
     return 'ERR A restore cannot be announced in a transaction'
   if (server.loading) return errors.loading
   if (replication.isReplica()) return errors.readOnly
-  if (!server.authority.may('append') || (quorum.enforced && quorum.state !== 'leader'))
-    return 'TRYAGAIN This server takes no writes now'
+  if (!server.authority.may('write')) return 'TRYAGAIN This server takes no writes now'
   return server.busy
 }

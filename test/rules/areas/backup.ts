@@ -3,6 +3,7 @@ import { rowsIn } from '../rows.ts'
 import type { Rule } from '../rules.ts'
 
 const ofCluster = rowsIn('simulation/backup/cluster.test.ts')
+const ofFences = rowsIn('simulation/backup/fenced.test.ts')
 const ofRetention = rowsIn('simulation/backup/retention.test.ts')
 
 export const rules: Rule[] = [
@@ -21,4 +22,14 @@ export const rules: Rule[] = [
     /to deeply equal \[ '0', '0', '0' \]/,
     ['server/backup/marker.ts', 'if (!isMarkOutdated ||', 'if (true ||'],
   ),
+  ofFences(
+    'a restarted site adds nothing to its backups until it knows that it is still active',
+    /the objects/,
+    ['server/backup/marker.ts', "authority.may('mark')", "(authority.may('append-note') && authority.leads)"],
+  ),
+  ofFences('a primary stops archiving when it learns that it was removed', /it archives/, [
+    'server/backup/backups.ts',
+    "!server.authority.may('archive')",
+    'false',
+  ]),
 ]
