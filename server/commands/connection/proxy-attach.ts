@@ -116,14 +116,15 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
     return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
+  const { authority } = server
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
   // A new session may only want to log in, and ask for the nodes. After a request with a key, it waits here.
   if (node.cluster?.topology.isUp === false && wish.attempt > 1) return 'TRYAGAIN The cluster is down'
-  if (server.damage.withholdsData) return 'TRYAGAIN It has started on damaged files'
+  if (authority.state === 'fenced') return `TRYAGAIN ${authority.reason}`
   if (node.pairing.site?.hold) return `TRYAGAIN Its site is not serving: ${node.pairing.site.hold}`
   if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
   const isStuck = node.replication.wiring.gates.quorum?.writesRefused()
-  if (isStuck || server.confirmation.commit.rule?.mayReply() === false) return 'TRYAGAIN It has no quorum'
+  if (isStuck || authority.state === 'unconfirmed') return 'TRYAGAIN It has no quorum'
   return node.replication.wiring.engine.proxyLinks.awaitsTable
     ? 'TRYAGAIN It hands over, or shuts down'
     : null

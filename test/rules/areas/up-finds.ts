@@ -8,7 +8,7 @@ export const rules: Rule[] = [
   mend(
     'a proxy waits for the successor of a primary that has started on damaged files',
     /the read: expected '-MASTERDOWN/,
-    ['server/commands/connection/proxy-attach.ts', 'server.damage.withholdsData', 'false'],
+    ['server/commands/connection/proxy-attach.ts', "authority.state === 'fenced'", 'false'],
   ),
   mend('a journal that cannot be read is written anew', /the events/, [
     'shared/journal/keeper/journal-file.ts',

@@ -30,6 +30,17 @@ test('a proxy waits for the successor of a primary that has started on damaged f
   expect(new VirtualClient(world, proxy.host).ask('GET k'), 'the read').toBe('$1\r\nv')
 })
 
+test('a proxy holds a new client while the primary is fenced', () => {
+  const { ask, proxy, servers, world } = start('no')
+  ask('SET k v')
+  const { authority } = servers[0].node.server
+  const { exclusion } = authority
+  authority.exclusion = () => 'it waits for its voters'
+  authority.review()
+  world.time.after(500, () => (authority.exclusion = exclusion))
+  expect(new VirtualClient(world, proxy.host).ask('GET k'), 'the read').toBe('$1\r\nv')
+})
+
 test('a journal that cannot be read is written anew', () => {
   const world = new World(1, { server: ['journal yes'], sentinel: [], proxy: [] })
   const server = world.boot('10.0.1.1')
