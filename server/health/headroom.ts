@@ -92,7 +92,8 @@ export class Headroom {
   }
 
   private *ofWaits(): Findings {
-    const isKnown = this.parts.quorum.state === 'leader' && this.means.length === WAIT_SAMPLES
+    const { quorum, server } = this.parts
+    const isKnown = quorum.enforced && server.authority.leads && this.means.length === WAIT_SAMPLES
     const ms = isKnown ? this.means.toSorted((a, b) => a - b)[WAIT_SAMPLES >> 1]! : 0
     if (this.shortages.holds('quorum-slow', ms > QUORUM_SLOW_MS, ms > QUORUM_SLOW_MS / 2))
       yield { code: 'quorum-slow', detail: `a write waits ${Math.round(ms)} ms` }

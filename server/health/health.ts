@@ -15,6 +15,7 @@ import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import type { Gates } from '../engine/admission/gates.ts'
+import { confirmsWrites } from '../quorum/status.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
 import type { Pairing } from '../site/pairing.ts'
 import type { Verifier } from '../verify/verifier.ts'
@@ -54,7 +55,8 @@ export class Health {
   tick(): void {
     this.recovery.review()
     this.headroom.tick()
-    this.progress.tick(this.parts.quorum.state === 'leader')
+    const { quorum, server } = this.parts
+    this.progress.tick(quorum.enforced && server.authority.leads)
   }
 
   /** Without a leader, `no-leader` stands in the place of `not-intact`. */
@@ -135,9 +137,12 @@ export class Health {
   }
 
   private *ofDamage(): Findings {
-    const { unrepaired, withholdsData } = this.parts.server.damage
-    if (withholdsData)
-      yield { code: 'data-withheld', detail: 'data commands get MASTERDOWN until a full sync' }
+    const { authority, damage } = this.parts.server
+    const { unrepaired, withholdsData } = damage
+    if (withholdsData) {
+      const detail = 'data commands get MASTERDOWN until a full sync'
+      yield { code: 'data-withheld', detail, refusal: authority.refusal }
+    }
     if (unrepaired.size === 0) return
     const files = Array.from(unrepaired, ([path, what]) => `${path}: ${what}`)
     yield { code: 'file-damaged', detail: printable(files.join('; ')) }
@@ -219,7 +224,7 @@ export class Health {
       yield { code: 'writes-stalled', detail: 'it waits for members that work on a long command' }
     else if (state === 'leader' && status.rival === null) {
       const waitMs = this.progress.unconfirmedMs
-      const missing = status.members.filter(each => each.state !== 'leader' && each.state !== 'online')
+      const missing = status.members.filter(each => !confirmsWrites(each))
       if ((refusal !== null && !this.parts.pairing.site?.hold) || waitMs >= STALLED_MS) {
         const detail = `a write has waited ${seconds(waitMs)} for a majority`
         yield { code: 'writes-stalled', detail, refusal }

@@ -2,7 +2,7 @@
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
 import { nameOf } from '../peers/address.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import type { QuorumStatus } from '../quorum/status.ts'
+import { confirmsWrites, type QuorumStatus } from '../quorum/status.ts'
 import { governs, majority, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
@@ -25,8 +25,6 @@ function ofQuorum<Value>(read: (quorum: Quorum, subject: Subject) => Value | nul
 function ofSet(read: (set: SyncSet, quorum: Quorum) => number): (subject: Subject) => number | null {
   return ofQuorum(quorum => (governs(quorum.set) ? read(quorum.set, quorum) : 0))
 }
-
-const isUp = ({ state }: MemberInfo): boolean => state === 'leader' || state === 'online'
 
 export const QUORUM: readonly InfoField<Subject>[] = [
   field('quorum_mode', s => modeOf(s.context.node.quorum)),
@@ -105,7 +103,9 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   ),
   field(
     'quorum_members_online',
-    ofQuorum((quorum, s) => (quorum.leader === null ? null : s.quorumStatus.members.filter(isUp).length)),
+    ofQuorum((quorum, s) =>
+      quorum.leader === null ? null : s.quorumStatus.members.filter(confirmsWrites).length,
+    ),
     gauge('holdfast_quorum_members_online', 'On the leader: members that answer and confirm its writes.'),
   ),
   rows<Subject, MemberInfo>({

@@ -20,6 +20,10 @@ interface MemberStatus extends Member {
   readonly offset: number
 }
 
+export function confirmsWrites({ state }: MemberStatus): boolean {
+  return state === 'leader' || state === 'online'
+}
+
 export interface QuorumStatus {
   readonly state: QuorumState
   /** That of the set if it governs, or else of the directive. */

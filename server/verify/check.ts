@@ -19,6 +19,7 @@ import {
   type Scope,
 } from '../digest/tally.ts'
 import { nameOf } from '../peers/address.ts'
+import { confirmsWrites } from '../quorum/status.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Member } from './member.ts'
@@ -104,7 +105,7 @@ export class Check {
     const { quorum } = this.parts
     const reason = 'it has no link to the primary'
     const own = (quorum.state === 'off' ? [] : quorum.status().members)
-      .filter(each => each.state !== 'leader' && each.state !== 'online')
+      .filter(each => !confirmsWrites(each))
       .map(each => ({ address: nameOf(each) }))
     return [...own, ...standbysOf(this.parts).map(each => ({ address: nameOf(each), isStandby: true }))]
       .filter(({ address }) => !this.seats.some(seat => seat.address === address))

@@ -195,7 +195,7 @@ export class Gates {
       admission.diskError() ??
       checks.noReplicas() ??
       checks.noWrites() ??
-      (server.damage.withholdsData ? null : server.authority.refusal) ??
+      server.authority.refusal ??
       this.quorum?.writesRefused() ??
       null
     )

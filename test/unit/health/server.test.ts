@@ -202,6 +202,16 @@ test('a replica that withholds its data takes no clients, and is not called dive
   expect(seen(b)).toMatchObject({ status: 'warning', codes: ['data-withheld'], ready: false, serving: false })
 })
 
+test('a primary that withholds its data says that it refuses writes', () => {
+  const it = new Trio('', 1)
+  const [a] = it.servers
+  a.node.server.divergence.withhold()
+  const { findings } = new Subject(a.node.engine.ctx).checkup
+  expect(findings.map(({ code, refusal }) => [code, `-${refusal}`])).toEqual([
+    ['data-withheld', it.ask(a, 'SET k v')],
+  ])
+})
+
 test('early warning: memory near its limit, unless keys can be evicted', () => {
   const it = new Trio('')
   const [a] = it.servers
