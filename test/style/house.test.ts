@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { asciiOnly } from './ascii.ts'
+import { asksAuthority } from './authority.ts'
 import { needlessExports } from './exports.ts'
 import { fileLength, fileName, lineLength, makefileVerbs, openingComment } from './form.ts'
 import { importCycles, importDirection } from './imports.ts'
@@ -30,6 +31,10 @@ test('only cli/, io/, control/, main.ts and boot.ts touch the world', () => {
 
 test('the tools use their ports', () => {
   expect(listed(project.flatMap(toolsUsePorts))).toEqual([])
+})
+
+test('the server asks its authority what it may do', () => {
+  expect(listed(project.flatMap(asksAuthority))).toEqual([])
 })
 
 test('case and white space are those of ASCII', () => {

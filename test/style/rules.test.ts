@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { asciiOnly } from './ascii.ts'
+import { asksAuthority } from './authority.ts'
 import { needlessExports } from './exports.ts'
 import { fileLength, fileName, lineLength, makefileVerbs, openingComment } from './form.ts'
 import { importCycles, importDirection } from './imports.ts'
@@ -21,6 +22,17 @@ function impurities(code: string, path = pure): string[] {
 test.each(['Date.now()', "import 'node:timers'", 'process.stdout'])('a job may not have %s', code => {
   expect(toolsUsePorts(parseSource('cli/site/example.ts', code))).toHaveLength(1)
   expect(toolsUsePorts(parseSource('cli/io/example.ts', code))).toEqual([])
+})
+
+test.each([
+  ["quorum.state !== 'leader'", 'server/quorum/example.ts'],
+  ['commit.rule?.mayReply()', 'server/log/commit.ts'],
+  ['deployment.isRemoved', 'server/deployment/example.ts'],
+  ['server.pauses.frozen', 'server/engine/example.ts'],
+  ['damage.withholdsData', 'server/persistence/example.ts'],
+])('%s is for %s, and not for the backups', (code, owner) => {
+  expect(asksAuthority(parseSource('server/backup/example.ts', code))).toHaveLength(1)
+  expect(asksAuthority(parseSource(owner, code))).toEqual([])
 })
 
 describe('ASCII only', () => {
