@@ -11,9 +11,9 @@ import { type Damage, STARTED_DAMAGED } from './damage.ts'
  * What a server does by itself, outside the checks that a client's request passes.
  *
  * Any server with the role of primary may append to its log, even if it is unconfirmed or fenced: a new
- * leader is confirmed, and an empty server is founded, by what it appends. These differ in what they wait for.
+ * leader is confirmed, and an empty server is founded, by what it appends.
  * - `append`: a change of data or metadata. It needs whole data, and waits for every pause.
- * - `append-setting`: a user, a directive or a script. It waits for all pauses but an operator's CLIENT PAUSE.
+ * - `append-setting`: a user, a directive or a script. An operator's CLIENT PAUSE does not delay it.
  * - `append-note`: something that changes no data. It waits only while other servers compare offsets.
  * - `append-admitted`: a keepalive, or a part of a request that is running. It waits for no pause.
  *
