@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { ConfigError } from '../../shared/config/error.ts'
 import { attempt, orNull } from '../../shared/disk/attempt.ts'
-import { faultOfRead, MISSING, readCopy, TWIN } from '../../shared/disk/checked-text.ts'
+import { EVIDENCE, faultOfRead, MISSING, readCopy, TWIN } from '../../shared/disk/checked-text.ts'
 import { PRIVATE, setAside, type Warn } from '../../shared/io/disk/checked-files.ts'
 import { SystemFiles } from '../../shared/io/disk/files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
@@ -32,7 +32,7 @@ export function restoreConfigFile(path: string, warn: Warn): Marked | null {
       : faultOfConfig({ text: latin1(bytes), mark: formatMark(statSync(path)) }, saved)
   if (fault === null) return saved
   setAside(path, fault, `It is restored from ${twin}. To make that change on purpose, remove the twin.`, warn)
-  const failure = writeFileNow(path, latin1Bytes(saved.text), { like: `${path}.damaged`, ...PRIVATE })
+  const failure = writeFileNow(path, latin1Bytes(saved.text), { like: path + EVIDENCE, ...PRIVATE })
   if (failure === null) return saved
   throw new ConfigError(
     null,

@@ -55,7 +55,6 @@ export class Identity {
   /** What the file says or is to say, before its checksum; null if there is no file. */
   private line: string | null = null
   private hasSaved = false
-  private hasFailed = false
 
   /** Before the server has written any file. */
   constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
@@ -65,7 +64,7 @@ export class Identity {
     const path = (): string => files.resolve(STATE_FILE)
     this.server = server
     this.file = new CheckedFile(server, files, { path, around: () => [this.line!] })
-    const text = this.read(path())
+    const text = this.read()
     const state = parseState(text ?? '')
     if (text !== null) this.line = state === null ? '- ' : formatState(state)
     this.placeText = `${hostName}:${port}${announced && ` (${announced})`} in ${files.resolve('.')}`
@@ -84,18 +83,11 @@ export class Identity {
     this.origin = isHome ? state.origin : (state?.folder ?? (hasData ? UNSHARDED : null))
   }
 
-  private read(path: string): string | null {
-    try {
-      return orNull(() => this.file.read())
-    } catch (error) {
-      if (!(error instanceof BeyondRepair)) throw error
-      this.file.found(
-        path,
-        'neither it nor its twin is sound',
-        "The server takes its primary's folder, or begins one.",
-      )
-      return ''
-    }
+  private read(): string | null {
+    const text = orNull(() => this.file.read())
+    if (!(text instanceof BeyondRepair)) return text
+    this.file.giveUp("The server takes its primary's folder, or begins one.")
+    return ''
   }
 
   /**
@@ -126,14 +118,10 @@ export class Identity {
   }
 
   private save(line: string): void {
-    const isDue = !this.hasSaved || (this.hasFailed && !this.file.isSaving)
+    const isDue = !this.hasSaved || (this.file.hasFailed && !this.file.isSaving)
     if (!isDue && line === this.line) return
     this.hasSaved = true
     this.line = line
-    this.file.save(failure => {
-      if (failure !== null && !this.hasFailed)
-        this.server.logger.warning(`Backup: can't write ${STATE_FILE}: ${failure}. Trying again.`)
-      this.hasFailed = failure !== null
-    })
+    this.file.save(failure => this.file.noteSave(failure, `Backup: can't write ${STATE_FILE}`))
   }
 }

@@ -3,6 +3,7 @@
  * keeps, so that the scrub can read them, and reports what it finds itself.
  */
 import { printable } from '../../shared/bytes/printable.ts'
+import { damageReport } from '../../shared/disk/checked-text.ts'
 import type { Log } from '../../shared/ports/log.ts'
 
 /** The first `size` bytes of a file have the CRC32 `sum`. */
@@ -20,9 +21,6 @@ export interface KeptFile extends Summed {
   /** Writes it anew from memory, and then calls `Damage.mended`. */
   mend(): void
 }
-
-/** What the name of a damaged file ends in when it is kept as evidence. */
-export const EVIDENCE = '.damaged'
 
 export const STARTED_DAMAGED = 'This server has started on damaged files, and waits for the data of another.'
 export const WITHHELD: string = `MASTERDOWN ${STARTED_DAMAGED}`
@@ -48,7 +46,7 @@ export class Damage {
     if (this.unrepaired.has(path)) return
     this.count++
     this.unrepaired.set(path, what)
-    this.logger.warning(printable(`Damage found in ${path}: ${what}. ${next}`))
+    this.logger.warning(damageReport(path, what, next))
   }
 
   mended(path: string): void {

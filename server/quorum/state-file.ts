@@ -16,11 +16,12 @@ import { crc32 } from '../../shared/bytes/crc32.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { attempt } from '../../shared/disk/attempt.ts'
-import { faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
+import { writeAll } from '../../shared/disk/background-file.ts'
+import { EVIDENCE, faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
 import { parsed } from '../../shared/replication/schema.ts'
-import { EVIDENCE, type KeptFile, type Summed } from '../engine/damage.ts'
+import type { KeptFile, Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import type { KnownCommit } from '../persistence/aof/checksums.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
@@ -212,10 +213,6 @@ function lastLine(text: string): string {
   return lines.at(isTorn ? -2 : -1) ?? ''
 }
 
-function append(file: OpenFile, line: Uint8Array, done: Done, from = 0): void {
-  file.write(line, from, line.length, (error, written) => {
-    if (error !== null) done(error)
-    else if (from + written < line.length) append(file, line, done, from + written)
-    else file.sync('data', done)
-  })
+function append(file: OpenFile, line: Uint8Array, done: Done): void {
+  writeAll(file, line, error => (error === null ? file.sync('data', done) : done(error)))
 }

@@ -4,7 +4,7 @@
  */
 
 import { plainText } from '../../shared/config/edited-text.ts'
-import { type Around, BeyondRepair, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
+import { type Around, HOW_TO_EDIT } from '../../shared/disk/checked-text.ts'
 import type { Files } from '../../shared/ports/files.ts'
 import {
   assumed,
@@ -55,8 +55,6 @@ const FROM_THE_DATA =
   'of its files that has not spread yet.'
 
 export class StateFile extends CheckedFile {
-  /** Whether the last save has failed. */
-  hasFailed = false
   /** The start has found no sound copy. */
   isLost = false
 
@@ -72,26 +70,19 @@ export class StateFile extends CheckedFile {
    * @throws FileError
    */
   load(): SavedState | null | string {
-    try {
-      const text = this.read()
-      if (text === null) return null
+    const text = this.read()
+    if (text === null) return null
+    if (typeof text === 'string')
       return parseState(text) ?? `The state file ${pathOf(this.server)} is damaged. ${WAY_OUT}`
-    } catch (error) {
-      if (!(error instanceof BeyondRepair)) throw error
-      if (!hasOtherSource(this.server)) return `The state file ${error.message} ${WAY_OUT} ${HOW_TO_EDIT}`
-      this.isLost = true
-      this.found(this.files.resolve(pathOf(this.server)), 'neither it nor its twin is sound', FROM_THE_DATA)
-      return null
-    }
+    if (!hasOtherSource(this.server)) return `The state file ${text.message} ${WAY_OUT} ${HOW_TO_EDIT}`
+    this.isLost = true
+    this.giveUp(FROM_THE_DATA)
+    return null
   }
 
   /** Takes the outcome of a save. */
-  readonly saved = (failure: string | null): void => {
-    const { server } = this
-    if (failure !== null && !this.hasFailed)
-      server.logger.warning(`Shared config: can't write ${pathOf(server)}: ${failure}. Trying again.`)
-    this.hasFailed = failure !== null
-  }
+  readonly saved = (failure: string | null): void =>
+    this.noteSave(failure, `Shared config: can't write ${pathOf(this.server)}`)
 }
 
 /** A save may be older than the last change of a password. */

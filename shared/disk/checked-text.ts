@@ -5,6 +5,7 @@
  * other readers skip it and other writers drop it. Line ends and the encoding are not summed.
  */
 import { crc32 } from '../bytes/crc32.ts'
+import { printable } from '../bytes/printable.ts'
 import { latin1, latin1Bytes } from '../bytes/text.ts'
 import { plainText } from '../config/edited-text.ts'
 import { FileError, type Files } from '../ports/files.ts'
@@ -12,6 +13,14 @@ import { attempt } from './attempt.ts'
 
 /** What the name of the second copy ends in. */
 export const TWIN = '.twin'
+
+/** What the name of a damaged file ends in when it is kept as evidence. */
+export const EVIDENCE = '.damaged'
+
+/** A line for the log. `what` is a clause about the file, and `next` a sentence about what happens now. */
+export function damageReport(path: string, what: string, next: string): string {
+  return printable(`Damage found in ${path}: ${what}. ${next}`)
+}
 
 export const HOW_TO_EDIT = 'To edit it on purpose, also delete its checksum, the word with "crc32:".'
 
@@ -110,8 +119,7 @@ interface Choice {
   readonly damaged: { readonly path: string; readonly what: string; readonly next: string } | null
 }
 
-/** @throws BeyondRepair */
-export function choose(path: string, file: Copy, twin: Copy): Choice {
+export function choose(path: string, file: Copy, twin: Copy): Choice | BeyondRepair {
   // Only a sound twin tells an edited file from one that has lost its end.
   const isUnproven = file.serial === 0 && twin.serial === 0 && twin !== MISSING
   const what =
@@ -121,7 +129,7 @@ export function choose(path: string, file: Copy, twin: Copy): Choice {
     return { sound: file, damaged: twin.serial === 0 && twin !== MISSING ? damaged : null }
   }
   if (twin.serial === 0)
-    throw new BeyondRepair(`${path} is damaged: ${what}, and ${path}${TWIN} is no sound copy of it.`)
+    return new BeyondRepair(`${path} is damaged: ${what}, and ${path}${TWIN} is no sound copy of it.`)
   const advice = file === MISSING ? 'To remove it on purpose, remove both.' : HOW_TO_EDIT
   return { sound: twin, damaged: { path, what, next: `It is restored from ${path}${TWIN}. ${advice}` } }
 }

@@ -1,7 +1,7 @@
 /** nodes.conf on disk: locked while the server runs, and replaced as a whole, by the system's threads. */
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { orNull } from '../../../shared/disk/attempt.ts'
-import { BeyondRepair, TWIN } from '../../../shared/disk/checked-text.ts'
+import { type BeyondRepair, TWIN } from '../../../shared/disk/checked-text.ts'
 import type { Files } from '../../../shared/ports/files.ts'
 import type { Server } from '../../engine/server.ts'
 import { CheckedFile } from '../../persistence/files/checked-file.ts'
@@ -35,12 +35,7 @@ export class ClusterConfigFile {
    * @throws FileError
    */
   read(): string | BeyondRepair {
-    try {
-      return this.file.read() ?? ''
-    } catch (error) {
-      if (error instanceof BeyondRepair) return error
-      throw error
-    }
+    return this.file.read() ?? ''
   }
 
   /**

@@ -5,8 +5,8 @@
 
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { orNull } from '../../../shared/disk/attempt.ts'
+import { EVIDENCE } from '../../../shared/disk/checked-text.ts'
 import { FileError } from '../../../shared/ports/files.ts'
-import { EVIDENCE } from '../../engine/damage.ts'
 import { upTo } from '../../log/ancestry.ts'
 import { sumLine } from '../../log/frame.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'

@@ -5,9 +5,8 @@
 
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { attempt, orMissing } from '../../../shared/disk/attempt.ts'
-import { faultOfRead } from '../../../shared/disk/checked-text.ts'
+import { EVIDENCE, faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type OpenFile } from '../../../shared/ports/files.ts'
-import { EVIDENCE } from '../../engine/damage.ts'
 import { CHANGED_FIELD } from '../../engine/since-promotion.ts'
 import { SESSIONS_FIELD } from '../../log/session-table.ts'
 import { noteWriter } from '../../persistence/file-dialect.ts'

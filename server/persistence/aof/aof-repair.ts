@@ -2,9 +2,11 @@
  * The damaged files of an append only file. A rewrite repairs them all. It keeps the last damaged base and
  * incremental file as evidence, under fixed names, so that a disk that fails again and again does not fill.
  */
+
 import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { EVIDENCE } from '../../../shared/disk/checked-text.ts'
 import type { Files } from '../../../shared/ports/files.ts'
-import { EVIDENCE, FROM_MEMORY, type KeptFile } from '../../engine/damage.ts'
+import { FROM_MEMORY, type KeptFile } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 import type { LogPart } from '../../log/extents.ts'
 import type { Turns } from '../../scheduler/turns.ts'

@@ -6,11 +6,20 @@ import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { AtomicFile, type Replacement } from '../../../shared/disk/atomic-file.ts'
 import { attempt, orNull } from '../../../shared/disk/attempt.ts'
-import { type Around, choose, MISSING, readCopy, stamped, TWIN } from '../../../shared/disk/checked-text.ts'
+import {
+  type Around,
+  BeyondRepair,
+  choose,
+  EVIDENCE,
+  MISSING,
+  readCopy,
+  stamped,
+  TWIN,
+} from '../../../shared/disk/checked-text.ts'
 import { type Part, replaceTogether } from '../../../shared/disk/replace-together.ts'
 import { type Draft, SavedFile } from '../../../shared/disk/saved-file.ts'
 import type { Done, Files } from '../../../shared/ports/files.ts'
-import { EVIDENCE, type KeptFile } from '../../engine/damage.ts'
+import type { KeptFile } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 
 interface Content {
@@ -22,6 +31,8 @@ interface Content {
 const DATA_FILES = ['dbfilename', 'appenddirname', 'quorum-state-file']
 
 export class CheckedFile extends SavedFile {
+  /** See `noteSave`. */
+  hasFailed = false
   protected readonly server: Server
   private readonly content: Content
   private serial = 0
@@ -41,18 +52,33 @@ export class CheckedFile extends SavedFile {
   }
 
   /**
-   * The text that was saved last, or null. The caller saves soon afterwards, which repairs any damage.
-   * @throws FileError, BeyondRepair
+   * The text that was saved last; null without the file. The caller saves soon afterwards, which repairs any
+   * damage.
+   * @throws FileError
    */
-  read(): string | null {
+  read(): string | null | BeyondRepair {
     const path = this.content.path()
     const [file, twin] = [readCopy(this.files, path), readCopy(this.files, path + TWIN)]
     this.serial = Math.max(file.serial, twin.serial)
     // Removing the file together with the data is how a server is reset.
     if (file === MISSING && (twin === MISSING || !this.hasData())) return null
-    const { sound, damaged } = choose(path, file, twin)
+    const choice = choose(path, file, twin)
+    if (choice instanceof BeyondRepair) return choice
+    const { sound, damaged } = choice
     if (damaged !== null) this.found(damaged.path, damaged.what, damaged.next)
     return sound.text
+  }
+
+  /** The owner goes on although neither copy is sound. `next` is a sentence that says how. */
+  giveUp(next: string): void {
+    this.found(this.content.path(), 'neither it nor its twin is sound', next)
+  }
+
+  /** Takes the outcome of a save for an owner that repeats it. `complaint` is logged at the first failure. */
+  noteSave(failure: string | null, complaint: string): void {
+    if (failure !== null && !this.hasFailed)
+      this.server.logger.warning(`${complaint}: ${failure}. Trying again.`)
+    this.hasFailed = failure !== null
   }
 
   /** The next save sets the file aside, and counts as its repair. */

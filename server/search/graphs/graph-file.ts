@@ -6,9 +6,9 @@
 
 import { crc32 } from '../../../shared/bytes/crc32.ts'
 import { attempt } from '../../../shared/disk/attempt.ts'
-import { faultOfRead } from '../../../shared/disk/checked-text.ts'
+import { EVIDENCE, faultOfRead } from '../../../shared/disk/checked-text.ts'
 import { FileError, type Files } from '../../../shared/ports/files.ts'
-import { EVIDENCE, type KeptFile, type Summed } from '../../engine/damage.ts'
+import type { KeptFile, Summed } from '../../engine/damage.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Disk, NewFile } from '../../persistence/disk.ts'
 import { WRONG_SUM } from '../../persistence/files/compare-file.ts'

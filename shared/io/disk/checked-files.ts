@@ -1,11 +1,12 @@
 /** Files with a checksum and a twin (`shared/disk/checked-text.ts`), for programs without a `Files` port. */
 import { existsSync } from 'node:fs'
-import { printable } from '../../bytes/printable.ts'
 import { latin1Bytes } from '../../bytes/text.ts'
 import { attempt, orNull } from '../../disk/attempt.ts'
 import {
   type Copy,
   choose,
+  damageReport,
+  EVIDENCE,
   faultBeside,
   MISSING,
   readCopy,
@@ -48,7 +49,9 @@ export function readChecked(path: string, view?: View): Copy | null {
  * @throws FileError, BeyondRepair
  */
 export function repairChecked(path: string, warn: Warn, view?: View): Copy {
-  const { sound, damaged } = choose(path, ...readBoth(path, view))
+  const choice = choose(path, ...readBoth(path, view))
+  if (choice instanceof Error) throw choice
+  const { sound, damaged } = choice
   if (damaged === null) return sound
   const bytes = new SystemFiles().readNow(damaged.path === path ? path + TWIN : path)
   setAside(damaged.path, damaged.what, damaged.next, warn)
@@ -58,8 +61,8 @@ export function repairChecked(path: string, warn: Warn, view?: View): Copy {
 
 /** Reports a damaged file, and keeps it as evidence. */
 export function setAside(path: string, what: string, next: string, warn: Warn): void {
-  warn(printable(`Damage found in ${path}: ${what}. ${next}`))
-  attempt(() => new SystemFiles().renameNow(path, `${path}.damaged`))
+  warn(damageReport(path, what, next))
+  attempt(() => new SystemFiles().renameNow(path, path + EVIDENCE))
 }
 
 /** `bits` are the permissions of a new file. `twinOf` gets that file. Rejects with a `FileError`. */

@@ -6,5 +6,5 @@ test('a file without a checksum is believed alone, but not beside a twin that ha
   const whole = stamped(['first\nsecond\nthird\n# '], 1)
   const file = examine(whole.slice(0, 13))
   expect(choose('f', file, MISSING).sound).toBe(file)
-  expect(() => choose('f', file, examine(whole.slice(0, 6)))).toThrow('f is damaged: it has no checksum')
+  expect(choose('f', file, examine(whole.slice(0, 6))).message).toContain('f is damaged: it has no checksum')
 })
