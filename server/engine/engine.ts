@@ -5,14 +5,7 @@
  */
 
 import type { Users } from '../../shared/acl/users.ts'
-import {
-  type Client,
-  clientState,
-  MUTED,
-  type Queued,
-  SILENCED,
-  SLOW_STATE,
-} from '../../shared/client/client.ts'
+import { type Client, clientState, type Queued, SLOW_STATE } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -21,9 +14,6 @@ import { BAD, REQUEST } from '../../shared/resp/request-parser.ts'
 import { demandRoom } from './admission/arena-room.ts'
 import type { Gates } from './admission/gates.ts'
 import { MANY_ARGUMENTS } from './admission/heap-room.ts'
-import { mayBeReplaced } from './admission/quiet-log.ts'
-import { refuse } from './admission/refuse.ts'
-import { arityError, isHttp, unknownCommand } from './admission/unknown-command.ts'
 import { Backpressure } from './buffers/backpressure.ts'
 import { ClientEviction } from './buffers/client-eviction.ts'
 import { CallObserver } from './call-observer.ts'
@@ -32,6 +22,8 @@ import { Closing } from './closing.ts'
 import { ServerContext } from './context.ts'
 import { closeExhausted, refuseExhausted } from './exhaustion.ts'
 import { ServerHost } from './host.ts'
+import { LateCalls } from './late-calls.ts'
+import { LongPath } from './long-path.ts'
 import { Lookahead } from './lookahead.ts'
 import { connectMetadata } from './metadata/host.ts'
 import { Nested } from './nested.ts'
@@ -40,17 +32,14 @@ import { ProxyLinks } from './proxied/proxy-links.ts'
 import { LargeReplies } from './replies/large-replies.ts'
 import { nextRequest, type Router } from './router.ts'
 import type { Server } from './server.ts'
-import { enqueue } from './transaction.ts'
 import { TurnTime } from './turn-time.ts'
 import { KeyWaits } from './waiting/key-waits.ts'
 import { Postponed } from './waiting/postponed.ts'
 import { Waiting } from './waiting/waiting.ts'
 
-const { closeAfterReply, closed, blocked, postponed, replying } = clientState
-const { replySkip, replySkipNext, master, proxied, tracking } = clientState
+const { closeAfterReply, closed, blocked, postponed, replying, proxied, tracking } = clientState
 /** While one of these is set, the connection's further requests stay unread. */
 const STOP = closeAfterReply | closed | blocked | postponed | replying
-const DOOMED = clientState.dirtyExec | clientState.dirtyCas
 
 export class Engine<Parts extends object = object> {
   readonly server: Server
@@ -60,6 +49,8 @@ export class Engine<Parts extends object = object> {
   readonly observer: CallObserver
   readonly time: TurnTime
   readonly propagation: Propagation
+  readonly longPath: LongPath
+  readonly late: LateCalls
   readonly waiting: Waiting
   readonly postponed: Postponed
   readonly backpressure: Backpressure
@@ -85,9 +76,11 @@ export class Engine<Parts extends object = object> {
     this.observer = new CallObserver(server, this.timer)
     this.time = new TurnTime(this.timer, this.ctx, server.keyspace.state)
     this.propagation = new Propagation(server)
-    this.waiting = new Waiting(server, this)
-    this.keyWaits = new KeyWaits(server, this, this.waiting)
-    const retry = (client: Client, args: Args): void => this.retry(client, args)
+    this.longPath = new LongPath(server, this, gates)
+    this.late = new LateCalls(server, this)
+    this.waiting = new Waiting(server, this.late)
+    this.keyWaits = new KeyWaits(server, this.late, this.waiting)
+    const retry = (client: Client, args: Args): void => this.late.retry(client, args)
     this.postponed = new Postponed(server, this.waiting, retry)
     this.backpressure = new Backpressure(server, this, retry)
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
@@ -170,17 +163,6 @@ export class Engine<Parts extends object = object> {
     this.waiting.resume()
   }
 
-  /** Logs a command for the replicas although it changed no data here: a message, or DEBUG REPLICATE's. */
-  replicate(args: Args, isMessage: boolean): void {
-    const { pauses, replicationLog } = this.server
-    if (!replicationLog.backlog || pauses.frozen || this.ctx.client.has(master)) return
-    if (isMessage && mayBeReplaced(this.server)) return
-    const { end } = replicationLog
-    if (replicationLog.active) this.propagation.pass(this.ctx.db.index, args)
-    // In a transaction, a write that was held back is logged with it.
-    if (isMessage && !this.propagation.inTransaction) replicationLog.inertBytes += replicationLog.end - end
-  }
-
   private send(): void {
     const { clients } = this.server
     const { batch } = this.server.outbox
@@ -241,70 +223,13 @@ export class Engine<Parts extends object = object> {
     if ((state & tracking) !== 0) this.server.tracking.begins(client)
     const request =
       (state & clientState.debugging) === 0 ? args : this.server.scripts.debugRequest(client, args)
-    this.executeGuarded(client, request === args ? entry : this.find(request), request)
+    this.longPath.take(client, request === args ? entry : this.find(request), request)
     if ((state & proxied) !== 0) client.link!.endPart()
   }
 
   /** The command that a request names, or its subcommand; null when there is none. */
   find(args: Args): CommandEntry | null {
     return this.commands.find(args)?.resolve(args) ?? null
-  }
-
-  /** The long path: makes every check in Redis's order; then queues, postpones or runs the command. */
-  private executeGuarded(client: Client, entry: CommandEntry | null, args: Args): void {
-    const reply = this.reply
-    if (client.has(replySkipNext)) {
-      client.clear(replySkipNext)
-      client.set(replySkip)
-    }
-    client.lastCommand = entry
-    const muted = client.has(MUTED)
-    const before = reply.errors
-    const written = client.has(clientState.replica) ? reply.made + reply.pos : null
-    if (muted) reply.mute()
-    const refusal = entry === null ? unknownCommand(this.commands, args) : arityError(entry, args)
-    if (entry === null && isHttp(args)) this.closing.endHttp(client)
-    else if (refusal !== null) refuse(this.server, client, entry, args, refusal)
-    else this.pass(client, entry!, args, false)
-    if (client.has(master) && reply.errors !== before) {
-      this.server.divergence.failed('primary', entry, args, reply.lastError)
-    }
-    if (written !== null && (written | 0) !== ((reply.made + reply.pos) | 0)) {
-      this.gates.replicaAsked(client, reply.errors === before ? null : reply.lastError)
-    }
-    // The queue of a transaction may have turned replies off.
-    reply.unmute()
-    // A request that waits has not replied yet: the reply to skip is still to come.
-    if (muted && !client.has(blocked | postponed)) client.clear(replySkip)
-  }
-
-  /** Runs or queues a request, if the checks allow. `again`: it blocked before; monitors have seen it. */
-  private pass(client: Client, entry: CommandEntry, args: Args, again: boolean): void {
-    const { link } = client
-    const checked = this.gates.check(client, entry, args)
-    const verdict = link !== null && checked === 'run' ? link.admits(entry, args) : checked
-    const { clients } = this.server
-    // The client hears of the keys that the checks have evicted before it gets its reply.
-    if (clients.own.length > 0) clients.settle()
-    if (link?.turnsAway(verdict, again)) this.postponed.add(client, args, false)
-    else if (verdict === 'run') {
-      const throttle = this.server.buffers.isTight ? this.backpressure.throttle : null
-      if (throttle?.takes(client, entry, args, again)) return
-      link?.runs(entry)
-      const { state } = this.server.keyspace
-      state.noTouch = client.has(clientState.noTouch)
-      if (this.router?.stats.enabled) this.router.stats.call(this, client, entry, args, again)
-      else this.call(client, entry, args)
-      state.noTouch = false
-      throttle?.ran(client, entry, args)
-      const { monitors } = this.server
-      if (monitors.size > 0 && !again) monitors.feed(client, entry, args)
-    } else if (verdict === 'queue') {
-      // EXEC will refuse this transaction, so its commands need no memory.
-      if (!client.has(DOOMED)) enqueue(client, entry, args)
-      this.reply.status('QUEUED')
-    } else if (typeof verdict === 'string') this.postponed.add(client, args, verdict === 'throttle')
-    else refuse(this.server, client, entry, args, verdict.error)
   }
 
   /** Runs a command that passed every check, and logs what it changed. */
@@ -391,40 +316,6 @@ export class Engine<Parts extends object = object> {
     this.nested.runAll(client, queue)
   }
 
-  /** Runs a request that was postponed, then the requests after it. */
-  private retry(client: Client, args: Args): void {
-    const before = this.enter(client)
-    this.executeGuarded(client, this.find(args), args)
-    this.leave(before)
-    if (this.keyWaits.ready) this.keyWaits.serve()
-    this.resume(client)
-  }
-
-  /** See `Runner`. */
-  rerun(client: Client, entry: CommandEntry, args: Args): void {
-    const before = this.enter(client)
-    const muted = client.has(MUTED)
-    if (muted) this.reply.mute()
-    this.pass(client, entry, args, true)
-    if (muted) this.reply.unmute()
-    if (!client.has(blocked)) client.clear(replySkip)
-    this.leave(before)
-  }
-
-  /** See `Runner`. */
-  ended(client: Client, error: string | null, usec = 0): void {
-    const { stats } = this.server
-    const entry = client.lastCommand!
-    entry.calls++
-    client.commandsRun++
-    stats.commands++
-    this.timer.ended(entry, usec)
-    this.router?.stats.ended(client, usec)
-    if (error === null) return
-    entry.failed++
-    stats.error(error)
-  }
-
   /** Switches to another client, who gets the replies until `leave`; returns the current one. */
   enter(client: Client): Client | null {
     const { clients } = this.server
@@ -464,16 +355,6 @@ export class Engine<Parts extends object = object> {
   /** See `Caller`. */
   writesRefused(): string | null {
     return this.gates.writesRefused()
-  }
-
-  /** See `Runner`. */
-  answer(client: Client, reply: Uint8Array): void {
-    client.link?.answered(reply)
-    if (!client.has(SILENCED)) {
-      this.server.clients.queue(client, reply)
-      this.router?.stats.answered(client, reply.length)
-    }
-    client.clear(replySkip)
   }
 
   /** Forgets a closed connection. */

@@ -5,7 +5,7 @@
 
 import { userFile } from '../../shared/acl/user-file.ts'
 import type { Users } from '../../shared/acl/users.ts'
-import type { Client } from '../../shared/client/client.ts'
+import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
@@ -13,19 +13,19 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import { IdleHellos } from '../log/idle-hellos.ts'
 import type { Gates } from './admission/gates.ts'
-import { logsMessages } from './admission/quiet-log.ts'
+import { logsMessages, mayBeReplaced } from './admission/quiet-log.ts'
+import type { ServerContext } from './context.ts'
 import type { Propagation } from './propagation.ts'
 import type { Server } from './server.ts'
 import type { Waiting } from './waiting/waiting.ts'
 
 /** What the host needs of the engine that creates it. */
 interface HostEngine {
-  readonly ctx: { readonly client: Client; readonly inTransaction: boolean }
+  readonly ctx: Pick<ServerContext, 'client' | 'db' | 'inTransaction'>
   readonly waiting: Waiting
   readonly timer: { readonly since: number }
   readonly propagation: Propagation
   readonly closing: { checkOutput(client: Client): void }
-  replicate(args: Args, isMessage: boolean): void
 }
 
 export class ServerHost implements CommandHost {
@@ -125,7 +125,7 @@ export class ServerHost implements CommandHost {
   replicate(args: Args, message?: 'plain' | 'sharded'): void {
     const { inCluster, links } = this.server
     if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
-    if (message === undefined || !inCluster) return this.engine.replicate(args, message !== undefined)
+    if (message === undefined || !inCluster) return this.logUnchanged(args, message !== undefined)
     const { client, inTransaction } = this.engine.ctx
     const routed = !client.link?.isRouted ? null : inTransaction ? 'nested' : 'alone'
     links.broadcast(message === 'sharded', args.view(1), args.view(2), routed)
@@ -137,5 +137,17 @@ export class ServerHost implements CommandHost {
     if (pauses.until > 0) return true
     if (inCluster || !confirmation.commit.isEnforced) return false
     return this.idleHellos.omits(replicationLog, keyspace.state.steadyNow, settings.replTimeoutSeconds)
+  }
+
+  /** Logs a command for the replicas although it changed no data here: a message, or DEBUG REPLICATE's. */
+  private logUnchanged(args: Args, isMessage: boolean): void {
+    const { ctx, propagation } = this.engine
+    const { pauses, replicationLog } = this.server
+    if (!replicationLog.backlog || pauses.frozen || ctx.client.has(clientState.master)) return
+    if (isMessage && mayBeReplaced(this.server)) return
+    const { end } = replicationLog
+    if (replicationLog.active) propagation.pass(ctx.db.index, args)
+    // In a transaction, a write that was held back is logged with it.
+    if (isMessage && !propagation.inTransaction) replicationLog.inertBytes += replicationLog.end - end
   }
 }
