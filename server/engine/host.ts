@@ -54,7 +54,7 @@ export class ServerHost implements CommandHost {
   }
 
   role(): string {
-    return this.gates.admission.isReplica() ? 'replica' : 'master'
+    return this.server.keyspace.state.isReplica ? 'replica' : 'master'
   }
 
   userFile(): UserFile | null {

@@ -1,8 +1,6 @@
 /** What the checks ask of replication, eviction and persistence. */
 export interface AdmissionState {
-  /** We follow a primary. */
-  isReplica(): boolean
-  /** The primary's address, as `host:port`. */
+  /** Our primary's address, as `host:port`. */
   primary(): string
   /** The link to it is up and the data complete. */
   linkUp(): boolean

@@ -39,6 +39,10 @@ export class Checks {
     this.admission = admission
   }
 
+  get isReplica(): boolean {
+    return this.server.keyspace.state.isReplica
+  }
+
   /** enable-debug-command or enable-module-command allows the command, or the command needs neither. */
   protection(client: Client, entry: CommandEntry, flags: number): string | null {
     if ((flags & flagBit.protected) === 0) return null
@@ -78,8 +82,7 @@ export class Checks {
    * unless the client has said READONLY.
    */
   redirect(client: Client, flags: number): string | null {
-    if (!client.has(clientState.redirects) || !this.admission.isReplica() || this.server.inCluster)
-      return null
+    if (!client.has(clientState.redirects) || !this.isReplica || this.server.inCluster) return null
     const here = client.has(clientState.readsReplica) ? 0 : flagBit.readonly
     return (flags & (flagBit.write | here)) === 0 ? null : `REDIRECT ${this.admission.primary()}`
   }
@@ -130,7 +133,7 @@ export class Checks {
   noReplicas(): string | null {
     const { admission } = this
     const { minReplicasToWrite } = this.server.settings
-    if (minReplicasToWrite === 0 || admission.isReplica()) return null
+    if (minReplicasToWrite === 0 || this.isReplica) return null
     return admission.goodReplicas() < minReplicasToWrite ? errors.noReplicas : null
   }
 
@@ -145,7 +148,7 @@ export class Checks {
     // A member of a sync set would take its own changes into an election.
     const readOnly =
       settings.replicaReadOnly || confirmation.commit.isEnforced || this.admission.isStandby?.()
-    return readOnly && this.admission.isReplica() ? errors.readOnly : null
+    return readOnly && this.isReplica ? errors.readOnly : null
   }
 
   /** A RESP2 connection with subscriptions may run only commands about subscriptions. */
@@ -165,7 +168,7 @@ export class Checks {
     // A standby that refuses clients for lack of data gets that data from this stream.
     const fence = isStream ? null : this.server.authority.refusal
     if (fence !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags)) return fence
-    if ((flags & flagBit.stale) !== 0 || !admission.isReplica() || admission.linkUp()) return null
+    if ((flags & flagBit.stale) !== 0 || !this.isReplica || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.
     return (flags & READS) !== 0 && admission.awaitsData() ? NO_DATA : null

@@ -111,7 +111,7 @@ export class ScriptChecks {
 
   private stale(): boolean {
     const { admission } = this
-    return !this.server.settings.replicaServeStaleData && admission.isReplica() && !admission.linkUp()
+    return !this.server.settings.replicaServeStaleData && this.checks.isReplica && !admission.linkUp()
   }
 }
 

@@ -31,7 +31,6 @@ function privateEngine(real: Engine): Engine {
   store.put('databases', [String(real.server.keyspace.databases.length)])
   const server = new Server({ ...real.server.parts, store, settings, links: NO_LINKS })
   const gates = new Gates(server, {
-    isReplica: () => false,
     primary: () => '',
     linkUp: () => true,
     awaitsData: () => false,

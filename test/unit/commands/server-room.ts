@@ -43,7 +43,6 @@ const SYSTEM = offlineParts()
 
 export class ServerRoom {
   now = 1_700_000_000_000
-  isReplica = false
   /** The options of `makeRoom`; see AdmissionState. */
   makeRoom: () => boolean = () => true
   /** Why writes are refused, or null. */
@@ -104,7 +103,6 @@ export class ServerRoom {
     this.engine = this.node.engine
     this.gates = this.node.gates
     Object.assign(this.gates.admission, {
-      isReplica: () => this.isReplica,
       primary: () => 'primary:6379',
       linkUp: () => true,
       makeRoom: () => this.makeRoom(),
@@ -215,7 +213,6 @@ export class ServerRoom {
 
   setReplica(isReplica: boolean): void {
     if (isReplica) this.server.keyspace.state.primariesFollowed++
-    this.isReplica = isReplica
     this.server.setReplica(isReplica)
   }
 
