@@ -69,9 +69,9 @@ async function form({ op, nodes, formedPath }: Start): Promise<void> {
 function untilLoaded({ op, nodes }: Start): Promise<void> {
   return untilNone(op, async () => {
     for (const node of nodes) {
-      const { fields } = await question(op.connections, contactAt('server', addressOf(node)))
-      if (fields === null) return `${node.name} does not answer`
-      if (fields.loading === '1') return busyIf(op, true, `${node.name} is loading`)
+      const { info } = await question(op.connections, contactAt('server', addressOf(node)))
+      if (info === null) return `${node.name} does not answer`
+      if (info.isLoading) return busyIf(op, true, `${node.name} is loading`)
     }
     return null
   })

@@ -32,8 +32,8 @@ interface Gaps<N> {
   readonly syncSet: SyncSetSummary | null
 }
 
-export function isLoaded({ fields }: Member): boolean {
-  return fields !== null && fields.loading !== '1'
+export function isLoaded({ info }: Member): boolean {
+  return info?.isLoading === false
 }
 
 /** @param nodes the servers and sentinels of one shard that should run */
@@ -48,7 +48,7 @@ export async function findGaps<N extends Pick<Program, 'kind' | 'name'> & { read
     .map(each => (isLoaded(each) ? each : unheard(each, new Mistake('It does not answer.'))))
   const nodeOf = (member: Member): N => nodes[members.indexOf(member)]!
   const sentinels = members.filter(each => each.kind === 'sentinel')
-  const leads = ({ fields }: Member): boolean => fields?.role === 'master'
+  const leads = ({ info }: Member): boolean => info?.role === 'primary'
   const servers = members
     .filter(each => each.kind === 'server')
     .sort((a, b) => Number(leads(b)) - Number(leads(a)))
@@ -57,10 +57,9 @@ export async function findGaps<N extends Pick<Program, 'kind' | 'name'> & { read
   const problems = members.filter(each => !isLoaded(each)).map(each => `${nodeOf(each).name} does not answer`)
   const allAnswer = problems.length === 0
   // The other site may be away for long, and a deposed server waits for the operator. All must run meanwhile.
-  const mayBeWhole =
-    hasOwnPrimary(site.role) && !servers.some(({ fields }) => fields?.site_role === 'deposed')
+  const mayBeWhole = hasOwnPrimary(site.role) && !servers.some(({ info }) => info?.site?.role === 'deposed')
   if (mayBeWhole) problems.push(...ofServers(servers, syncSet))
-  if (mayBeWhole && primary?.fields?.site_doubt === 'asking') problems.push('the primary asks the other site')
+  if (mayBeWhole && primary?.info?.site?.doubt === 'asking') problems.push('the primary asks the other site')
 
   for (const sentinel of sentinels.filter(isLoaded)) {
     const { name } = nodeOf(sentinel)
@@ -84,7 +83,7 @@ function ofServers(servers: readonly Server[], syncSet: SyncSetSummary | null): 
   const found = replicas
     .filter(isLoaded)
     .flatMap(each => [
-      ...ofLink(each.where, each.fields!, replicaRow(each, primary, undefined, null), primary),
+      ...ofLink(each.where, each.info!.raw, replicaRow(each, primary, undefined, null), primary),
     ])
   if (syncSet?.state !== 'serving') found.push(...ofQuorumWrites({ servers }, syncSet))
   // The remedies are for a deployment that nobody supervises.
@@ -96,14 +95,15 @@ function ofServers(servers: readonly Server[], syncSet: SyncSetSummary | null): 
 
 /** What only those can miss who know which servers were started. */
 function vacancies(servers: readonly Server[], syncSet: SyncSetSummary | null): string[] {
-  const { fields, record } = servers[0]!
-  if (fields?.role !== 'master') return ['there is no primary']
-  const missing = servers.length - 1 - Number(fields.connected_slaves)
+  const { info, record } = servers[0]!
+  if (info?.role !== 'primary') return ['there is no primary']
+  const missing = servers.length - 1 - info.followers
   if (missing > 0) return [`the primary still waits for ${missing} replicas`]
   if (syncSet === null) return []
-  const { members, state } = syncSet
+  const { leader, state } = syncSet
   if (state !== 'serving') return [`the sync set is ${state}`]
-  const counting = members.filter(member => member.state === 'leader' || member.state === 'online').length
+  const { members } = servers.find(({ where }) => where === leader)!.info!.quorum!
+  const counting = members.filter(({ confirms }) => confirms).length
   const voters = record && votersOf(record).map(addressOf)
   const wanted = Math.min(servers.filter(({ where }) => voters?.includes(where) ?? true).length, MEMBERS_MAX)
   return counting < wanted ? [`${counting} of ${wanted} servers confirm writes`] : []

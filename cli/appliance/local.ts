@@ -116,15 +116,14 @@ export class LocalAppliance {
    * @param pid `process_id` of what has answered at the address, if it is known
    * @throws Mistake if the address is that of a node, and the node is not there
    */
-  expectNode(address: Address, pid?: string): void {
+  expectNode(address: Address, pid: number | null = null): void {
     const node = this.nodeAt(address)
     if (node === undefined) return
     const own = nodePid(node)
     const where = addressText(address)
     const name = join(this.data, node.name)
     if (own === undefined) throw new Mistake(`Cannot connect to ${where}: ${name} is not running.`)
-    if (pid !== undefined && Number(pid) !== own)
-      throw new Mistake(`Another server than ${name} is at ${where}.`)
+    if (pid !== null && pid !== own) throw new Mistake(`Another server than ${name} is at ${where}.`)
   }
 }
 

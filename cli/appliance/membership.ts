@@ -1,11 +1,11 @@
 /* Makes the record of an appliance with sentinels, and keeps the processes of this run in it. */
-import { type DeploymentMember, readRecord } from '../../shared/replication/deployment.ts'
+import type { DeploymentMember } from '../../shared/replication/deployment.ts'
+import type { Info } from '../deployment/info.ts'
 import { entryOf } from '../deployment/model.ts'
 import { changeMembers } from '../members/change.ts'
 import { found } from '../members/found.ts'
 import type { Members } from '../members/steps.ts'
 import type { Operation } from '../operation/operation.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 import { host } from './layout.ts'
 
 /**
@@ -15,12 +15,12 @@ import { host } from './layout.ts'
  */
 export async function keepRecord(
   op: Operation,
-  infos: readonly Fields[],
+  infos: readonly Info[],
   acceptLoss: boolean,
   formerProxyPort: number | undefined,
 ): Promise<boolean> {
-  const record = readRecord(infos.find(info => info.deployment_state === 'confirmed')?.deployment_record)
-  if (record !== null) return listOwn(op, record.members, formerProxyPort)
+  const record = infos.find(info => info.deploymentState === 'confirmed')?.record
+  if (record) return listOwn(op, record.members, formerProxyPort)
   if (!awaitsFounding(infos)) return false
   await found(op, { members: op.options.seeds!, acceptLoss })
   return true
@@ -39,9 +39,9 @@ export async function listOwn(
 }
 
 /** A sync set, or an asynchronous replica with the record, comes to a primary by itself. */
-function awaitsFounding(infos: readonly Fields[]): boolean {
-  if (infos.some(info => info.deployment_id === undefined || Number(info.quorum_generation) > 0)) return false
-  return infos.some(info => info.quorum_state === 'forming') || !infos.some(info => info.deployment_record)
+function awaitsFounding(infos: readonly Info[]): boolean {
+  if (infos.some(info => info.deploymentId === undefined || info.quorum?.generation)) return false
+  return infos.some(info => info.quorum?.state === 'forming') || !infos.some(info => info.hasRecord)
 }
 
 /** Nodes on new ports replace the local ones of their kind. What else the user has added stays. */

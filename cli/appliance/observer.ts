@@ -2,13 +2,14 @@
  * What the supervisor knows of the roles of its nodes. During the start it takes whole surveys. Afterwards it
  * asks each node as little as it can: the sentinels whom they name, or the nodes of a cluster what they are.
  */
-import { type Fields, parseInfo, parsePairs } from '../../shared/health/fields.ts'
+import { type Fields, parsePairs } from '../../shared/health/fields.ts'
 import { isAdvisory } from '../../shared/health/verdict.ts'
 import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import type { SyncSetSummary } from '../../shared/replication/sync-set-summary.ts'
 import { hasSlots, isHeard } from '../cluster/nodes.ts'
 import { clusterProblems } from '../cluster/problems.ts'
 import { shardRow } from '../cluster/report.ts'
+import { readClusterInfo, readInfo } from '../deployment/info.ts'
 import type { Deployment } from '../deployment/model.ts'
 import { surveyCluster } from '../deployment/survey.ts'
 import { spelled } from '../hints.ts'
@@ -117,29 +118,24 @@ export class Observer {
     if (!hasOwnPrimary(this.siteRole)) return 'is back'
     if (node.kind === 'sentinel')
       return Number(this.views.get(node)?.port) === this.namedPort ? 'is back' : undefined
-    const { role, health_ready, connected_slaves } = await this.fieldsOf(
-      node,
-      'INFO',
-      'replication',
-      'health',
-    )
-    if (health_ready !== '1') return undefined
-    if (role !== 'master') return 'is back as a replica'
+    const { role, isReady, followers } = readInfo(await this.textOf(node, 'INFO', 'replication', 'health'))
+    if (!isReady) return undefined
+    if (role !== 'primary') return 'is back as a replica'
     // In a cluster nobody follows a primary that has been replaced.
-    const isFollowed = node.shard !== undefined && connected_slaves !== '0'
+    const isFollowed = node.shard !== undefined && followers > 0
     return this.primaries.has(node) || isFollowed ? 'is back as a primary' : undefined
   }
 
   /** A primary that returns takes itself for one until it hears of its successor. */
   private async askClusterNode(node: Node, isReturning: boolean): Promise<void> {
-    const { role, loading } = await this.fieldsOf(node, 'INFO', 'replication', 'persistence')
-    if (loading !== '0') return
-    if (role !== 'master') {
+    const { role, isLoading } = readInfo(await this.textOf(node, 'INFO', 'replication', 'persistence'))
+    if (role === null || isLoading) return
+    if (role !== 'primary') {
       this.replicas.add(node)
       this.primaries.delete(node)
     } else if (!isReturning && this.replicas.delete(node)) {
       // A replica that is reset becomes a primary too.
-      const isAlone = (await this.fieldsOf(node, 'CLUSTER', 'INFO')).cluster_known_nodes === '1'
+      const { isAlone } = readClusterInfo(await this.textOf(node, 'CLUSTER', 'INFO'))
       if (isAlone) this.tell(`${node.name} has left the cluster`)
       else this.promoted(node, `${node.name} (${host}:${node.port}) is the primary of shard ${node.shard}`)
     }
@@ -193,9 +189,9 @@ export class Observer {
     this.tell(seconds ? `${news}, ${seconds} s after the death of the last one` : news)
   }
 
-  /** None if the node declines. */
-  private async fieldsOf(node: Node, ...words: string[]): Promise<Fields> {
+  /** Empty if the node declines. */
+  private async textOf(node: Node, ...words: string[]): Promise<string> {
     const [reply] = await this.connections.ask(node, words)
-    return typeof reply === 'string' ? parseInfo(reply) : {}
+    return typeof reply === 'string' ? reply : ''
   }
 }

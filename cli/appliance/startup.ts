@@ -2,14 +2,15 @@
  * Brings the appliance from its files to where it serves. One that has been founded goes on without one
  * sentinel, and without one server of each shard, as it would if they ended later.
  */
-import { type Fields, linesOf } from '../../shared/health/fields.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { hasSlots } from '../cluster/nodes.ts'
 import { acceptingLoss, switchClusterMode } from '../cluster/quorum-writes.ts'
 import { adopt, adoptIfDue } from '../cluster/records.ts'
 import { shardRow } from '../cluster/report.ts'
+import type { Info } from '../deployment/info.ts'
 import type { Member, Site } from '../deployment/model.ts'
+import { generationOf } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { spelled } from '../hints.ts'
 import { sleep } from '../io/ports.ts'
@@ -141,9 +142,9 @@ export class Startup {
   /** A script may send FLUSHALL at once. A large snapshot or a failing store does not hold up the start. */
   async awaitHistory(): Promise<void> {
     const servers = this.servers.filter(node => !this.supervisor.observer.isSpare(node))
-    const lacksHistory = ({ role, backup_status, backup_restorable_time_ms: time = '0' }: Fields): boolean =>
-      role === 'master' && backup_status === 'ok' && time === '0'
-    const look = async () => (await this.ask(servers)).find(({ fields }) => lacksHistory(fields ?? {}))?.where
+    const lacksHistory = ({ info }: Member): boolean =>
+      info?.role === 'primary' && info.backup?.isWorking === true && !info.backup.restorableMs
+    const look = async () => (await this.ask(servers)).find(lacksHistory)?.where
     if (!this.awaitsSite) await attempt(until(look, { waitMs: HISTORY_WITHIN_MS, pollMs: POLL_MS }))
   }
 
@@ -153,7 +154,7 @@ export class Startup {
     for (const node of servers) this.start(node)
     await this.until(async () => {
       const members = await this.ask(servers)
-      this.hadSet ||= members.some(({ fields }) => Number(fields?.quorum_generation) > 0)
+      this.hadSet ||= members.some(each => generationOf(each) > 0)
       return this.silent(servers, members)
     })
     // A cluster would take a node that is down for one that has lost its files.
@@ -226,11 +227,12 @@ export class Startup {
   /** Returns what its record still lacks. */
   private async keepSite(site: Site, { problems, mayAct }: Examination): Promise<string[]> {
     const { pair, role, acting } = site
-    const infos = site.asked.flatMap(each => (each.kind === 'server' && isLoaded(each) ? [each.fields!] : []))
+    const loaded = site.asked.filter(each => each.kind === 'server' && isLoaded(each))
+    const infos = loaded.map(({ info }) => info!)
     const { formerProxyPort } = this.wishes
     const isPassive = pair !== null && role !== 'active'
-    this.hasRecord = isPassive || infos.some(info => info.deployment_record)
-    this.awaitsSite = !isPassive && isWaiting(...infos)
+    this.hasRecord = isPassive || infos.some(info => info.hasRecord)
+    this.awaitsSite = !isPassive && loaded.some(isWaiting)
     if (isPassive) {
       this.mode = pair.charter.mode
       if (role !== 'standby' || problems.length > 0) return []
@@ -243,7 +245,7 @@ export class Startup {
     const change =
       mayAct && (await this.onRecord(op => keepRecord(op, infos, this.acceptsLoss, formerProxyPort)))
     if (change instanceof Mistake) return [change.message.replace(/\.$/, '')]
-    return change || acting?.fields?.deployment_state === 'recorded' ? ['the record is not confirmed'] : []
+    return change || acting?.info?.deploymentState === 'recorded' ? ['the record is not confirmed'] : []
   }
 
   /** What keeps the nodes from serving without those that are absent. */
@@ -251,13 +253,13 @@ export class Startup {
     const { nodes } = this.plan
     const members = await this.ask(nodes)
     const problems = this.silent(nodes, members)
-    const shardsWith = (fits: (info: Fields) => unknown): number => {
-      const isFit = (each: Member) => isLoaded(each) && each.fields!.deployment_record && fits(each.fields!)
+    const shardsWith = (fits: (info: Info) => unknown): number => {
+      const isFit = (each: Member) => isLoaded(each) && each.info!.hasRecord && fits(each.info!)
       return new Set(nodes.filter((_, at) => isFit(members[at]!)).map(({ shard }) => shard)).size
     }
     const founded = shardsWith(() => true)
     const led = shardsWith(
-      info => (info.role === 'master' && info.health_ready === '1') || !hasOwnPrimary(info.site_role),
+      info => (info.role === 'primary' && info.isReady) || !hasOwnPrimary(info.site?.role),
     )
     if (problems.length === 0 && founded === 0) this.failure ??= this.absent.values().next().value
     return founded > led ? [...problems, 'a primary is missing'] : problems
@@ -270,10 +272,7 @@ export class Startup {
 
   /** The codes that any server reports. */
   private async conditions(): Promise<Set<string | undefined>> {
-    const lines = (await this.ask(this.servers)).flatMap(({ fields }) =>
-      linesOf(fields ?? {}, /^health_condition(\d+)$/),
-    )
-    return new Set(lines.map(([, { code }]) => code))
+    return new Set((await this.ask(this.servers)).flatMap(({ info }) => info?.conditions ?? []))
   }
 
   private async isLoading(): Promise<boolean> {

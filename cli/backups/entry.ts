@@ -1,8 +1,9 @@
 /** Where the tools begin that need all keys of a target. */
+
+import { parsePairs } from '../../shared/health/fields.ts'
 import { NotASentinel } from '../deployment/seeds.ts'
 import { BeforeShards, reachPrimary } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
-import { parsePairs } from '../tools/connect/fields.ts'
 import { type Located, locate } from '../tools/connect/locate.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'

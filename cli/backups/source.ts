@@ -7,10 +7,11 @@ import { StoreError } from '../../server/backup/store.ts'
 import type { Term } from '../../server/backup/terms.ts'
 import { DEFAULT_REGION } from '../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../server/io/backup/object-store.ts'
+import { parsePairs } from '../../shared/health/fields.ts'
 import { readChecked } from '../../shared/io/disk/checked-files.ts'
 import { primariesWith } from '../cluster/primaries.ts'
+import type { Info } from '../deployment/info.ts'
 import { Mistake } from '../mistake.ts'
-import { type Fields, parsePairs } from '../tools/connect/fields.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt, sentence } from '../tools/failure.ts'
@@ -219,8 +220,7 @@ async function askOrLook(target: Target): Promise<Told> {
   const located = await attempt(locateEntry(target))
   if (located instanceof Mistake) throw new Mistake(`${located.message} Or name the backups with --from.`)
   const info = await Session.with(located.address, 'server', target, session => session.info('cluster'))
-  const primaries =
-    info.cluster_enabled === '1' ? await primariesWith(located.address, target) : [{ ...located, target }]
+  const primaries = info.isCluster ? await primariesWith(located.address, target) : [{ ...located, target }]
   const all = await Promise.all(primaries.map(each => Session.with(each.address, 'server', each.target, ask)))
   return {
     ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
@@ -235,14 +235,14 @@ function folderIn(directory: string): string | undefined {
 }
 
 /** Releases up to 0.3.0 do not name it. */
-async function folderOf(session: Session, info: Fields): Promise<string> {
-  if (info.backup_history !== undefined) return info.backup_history
-  return info.cluster_enabled === '1' ? String(await session.request(['CLUSTER', 'MYSHARDID'])) : UNSHARDED
+async function folderOf(session: Session, info: Info): Promise<string> {
+  if (info.backup?.folder !== undefined) return info.backup.folder
+  return info.isCluster ? String(await session.request(['CLUSTER', 'MYSHARDID'])) : UNSHARDED
 }
 
 /** A server on another machine does not get to name our files of secrets. */
 async function ask(session: Session): Promise<Told> {
-  const { backup_location: location } = await session.info('persistence')
+  const { location } = (await session.info('persistence')).backup ?? {}
   if (location === undefined)
     throw new Mistake(`${session.where} has no backup-to, and so no backups; name others with --from.`)
   const config = parsePairs(await session.request(['CONFIG', 'GET', 'backup-*', 'dir']))
@@ -252,17 +252,17 @@ async function ask(session: Session): Promise<Told> {
     config.dir ?? '',
   )
   const { info, lag } = await catchUp(session)
-  const { backup_timeline: timeline, backup_restorable_time_ms: time, backup_problem: problem } = info
+  const { timeline, restorableMs = Number.NaN, problem } = info.backup ?? {}
   return {
     ...options,
     location,
     lag,
     problem: problem && `The backups of ${session.where} fail. ${problem}.`,
-    hasSwitched: Number(info.site_epoch) > 1,
-    completeMs: (lag !== null && Number(time)) || undefined,
+    hasSwitched: (info.site?.epoch ?? 0) > 1,
+    completeMs: (lag !== null && restorableMs) || undefined,
     site: await askTerms(session, info),
     folder: await folderOf(session, info),
-    heads: timeline === undefined ? [] : [{ timeline, timeMs: Number(time) }],
+    heads: timeline === undefined ? [] : [{ timeline, timeMs: restorableMs }],
   }
 }
 

@@ -1,6 +1,6 @@
 /** Which of two sites has archived what the operator asks for (server/backup/terms.ts). */
 import type { Term } from '../../server/backup/terms.ts'
-import type { Fields } from '../tools/connect/fields.ts'
+import type { Info } from '../deployment/info.ts'
 import type { Session } from '../tools/connect/session.ts'
 import type { ShardHistory } from './shard-history.ts'
 import { LATEST } from './times.ts'
@@ -13,12 +13,12 @@ export interface SiteTerms {
   readonly terms: readonly Term[]
 }
 
-export async function askTerms(session: Session, info: Fields): Promise<SiteTerms> {
+export async function askTerms(session: Session, info: Info): Promise<SiteTerms> {
   // Releases up to 0.5.0 have none, and not every user may ask.
   const terms = await session.request(['REPLCONF', 'RESTORE-TERMS', ''])
   return {
-    id: info.deployment_id ?? '',
-    epoch: Number(info.site_epoch ?? 0),
+    id: info.deploymentId ?? '',
+    epoch: info.site?.epoch ?? 0,
     terms: typeof terms === 'string' ? JSON.parse(terms) : [],
   }
 }

@@ -1,10 +1,10 @@
 /** Moves slots between nodes of Holdfast with CLUSTER MIGRATESLOTS, which the source carries out alone. */
 
 import { formatRanges, parseRanges } from '../../server/cluster/slot-ranges.ts'
+import { type Fields, parseRows } from '../../shared/health/fields.ts'
 import type { ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
-import { type Fields, parseRows } from '../tools/connect/fields.ts'
 import { sentence } from '../tools/failure.ts'
 import { busyIf } from './job.ts'
 import { isHeard, rangesOf, slotsText } from './nodes.ts'

@@ -1,11 +1,11 @@
 /** Which nodes the backup of a cluster comes from, and whether their snapshots together hold every slot. */
 import { extname } from 'node:path'
+import { parsePairs } from '../../shared/health/fields.ts'
 import type { ClusterShard } from '../deployment/model.ts'
 import { ownAddress } from '../deployment/survey.ts'
 import { Mistake } from '../mistake.ts'
 import { type Operation, operate } from '../operation/operation.ts'
 import type { Address } from '../tools/connect/address.ts'
-import { isOurs, parsePairs } from '../tools/connect/fields.ts'
 import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
@@ -63,7 +63,7 @@ async function shardsAtRest(op: Operation): Promise<ClusterShard[]> {
     throw new Mistake(`No node has the slots ${slotsText(cluster.unassigned)}; ${ONE_SHARD}.`)
   }
   const shards = cluster.shards.filter(hasSlots)
-  const ours = shards.map(({ primary }) => primary).filter(node => isOurs(infoOf(node)))
+  const ours = shards.map(({ primary }) => primary).filter(node => infoOf(node).isOurs)
   const migrations = await Promise.all(ours.map(node => pendingMigration(op, node)))
   if (openSlots(cluster).length === 0 && migrations.every(pending => pending === null)) return shards
   const remedy = 'wait for the reshard, or finish it with "holdfast cluster fix"'

@@ -4,7 +4,6 @@
  * rolling change, or meant so.
  */
 import { listed } from '../../shared/health/cluster.ts'
-import { isOurs } from '../../shared/health/fields.ts'
 import { type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
@@ -24,12 +23,12 @@ type Equipment = Partial<Record<Directive, boolean | undefined>>
 const DIRECTIVES = Object.keys(NEEDED) as Directive[]
 
 function hasBackups(node: ClusterNode): boolean {
-  return infoOf(node).backup_location !== undefined
+  return infoOf(node).backup !== null
 }
 
 async function equipmentOf(op: Operation, node: ClusterNode): Promise<Equipment> {
   if (!isHeard(node)) return {}
-  if (!isOurs(infoOf(node))) return { 'shared-config': false, 'backup-to': false }
+  if (!infoOf(node).isOurs) return { 'shared-config': false, 'backup-to': false }
   const told = await attempt(directivesOf(op, node, 'shared-config'))
   const shares = told instanceof Mistake ? undefined : told['shared-config']
   return {
@@ -60,7 +59,7 @@ export async function mindEquipment(
     if (lacking.length === 0) continue
     const harm = lacking.map(name => NEEDED[name]).join(' or ')
     const facts = `${node.where} lacks ${lacking.join(' and ')}, so as a primary it would not have ${harm}`
-    const usual = await equipmentOfAll(op, isOurs(infoOf(node)) ? models : [])
+    const usual = await equipmentOfAll(op, infoOf(node).isOurs ? models : [])
     if (usual.length > 0 && lacking.some(name => usual.every(each => each[name] !== false)))
       throw new Mistake(`${facts}; start the new nodes with the directives of ${givers[0]!.where}.`)
     op.warn(`${facts}.`)
@@ -88,7 +87,7 @@ export async function mindMoves(
 export function backupProblems({ shards }: Cluster): Problem[] {
   const primaries = shards.filter(hasSlots).map(({ primary }) => primary)
   const models = primaries.filter(hasBackups).map(({ where }) => where)
-  const lacking = primaries.filter(node => models.length > 0 && isOurs(infoOf(node)) && !hasBackups(node))
+  const lacking = primaries.filter(node => models.length > 0 && infoOf(node).isOurs && !hasBackups(node))
   return lacking.map(({ where }) => {
     const facts = `The shard of ${where} has no backups: it lacks the backup-to of ${listed(models)}.`
     return { ...problem('backup-differs', where, facts), title: 'A shard has no backups', shard: where }

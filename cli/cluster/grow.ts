@@ -9,7 +9,6 @@ import { refuseLockedOut } from '../members/checks.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { keyCount } from '../tools/connect/fields.ts'
 import { count } from '../tools/output.ts'
 import { mindEquipment } from './equipment.ts'
 import { busyIf, inside, nodeAt, servingCluster, untilCluster, untilNone } from './job.ts'
@@ -241,15 +240,15 @@ function refuseStranger({ where, table }: ClusterNode, known: readonly ClusterNo
   throw new Mistake(`${where} is in a cluster with ${otherWhere}; CLUSTER RESET takes a node out of one.`)
 }
 
-function refuseKeys({ where, line, fields }: ClusterNode): void {
-  const keys = keyCount(fields!)
+function refuseKeys({ where, line, info }: ClusterNode): void {
+  const { keys } = info!
   if (keys === 0 || line.primary !== null) return
   throw new Mistake(`${where} has ${count(keys, 'key')}; a new node must be empty.`)
 }
 
 /** Another order of the nodes, or other zones, would give a replica to another shard. */
-function refuseRegrouping({ where, line, fields }: ClusterNode, group: readonly ClusterNode[]): void {
-  if (line.primary === null || keyCount(fields!) === 0 || group.some(({ id }) => id === line.primary)) return
+function refuseRegrouping({ where, line, info }: ClusterNode, group: readonly ClusterNode[]): void {
+  if (line.primary === null || info!.keys === 0 || group.some(({ id }) => id === line.primary)) return
   const remedy = `"holdfast cluster add-replica ${where} ${where} --of <primary>" moves it`
   throw new Mistake(`${where} is a replica with data already; ${remedy}.`)
 }
@@ -292,7 +291,7 @@ export function meet(op: Operation, host: ClusterNode, { ip, line }: ClusterNode
 }
 
 function checksBus(node: ClusterNode): boolean {
-  return node.table?.clusterInfo.cluster_bus_auth === '1'
+  return node.table?.clusterInfo.checksBus === true
 }
 
 function unreachable(remote: ClusterNode, local: ClusterNode): Mistake {
@@ -359,7 +358,7 @@ function untilJoined(op: Operation, joining: readonly ClusterNode[], areShards: 
       const node = cluster.nodes.find(({ id }) => id === named.id)
       if (node === undefined) return unmet(named, cluster.nodes[0]!)
       if (node.answer instanceof Mistake) return node.answer.message
-      const unled = areShards && node.answer.role === 'master' ? lackOfLeader(node) : null
+      const unled = areShards && node.info!.role === 'primary' ? lackOfLeader(node) : null
       const lack = lackOfData(op, node, shardOf(cluster, node.id)?.primary) ?? unled ?? lackOfService([node])
       if (lack !== null) return lack
     }
@@ -369,7 +368,7 @@ function untilJoined(op: Operation, joining: readonly ClusterNode[], areShards: 
 
 /** Null for a primary that has loaded its data, and for a replica that has its primary's. */
 export function lackOfData(op: Operation, node: ClusterNode, primary = node): string | null {
-  if (infoOf(node).role === 'master' || isLinked(node)) return null
-  const isBusy = isSyncing(node) || infoOf(primary).rdb_bgsave_in_progress === '1'
+  if (infoOf(node).role === 'primary' || isLinked(node)) return null
+  const isBusy = isSyncing(node) || infoOf(primary).files.isSaving
   return busyIf(op, isBusy, `${node.where} has no link to its primary; see its log`)
 }

@@ -81,7 +81,7 @@ function adding(op: Operation, { primary }: ClusterShard, place: Place, role: Ro
 
 /** Of the nodes that answer. */
 export function locationsOf(nodes: readonly ClusterNode[]): Location[] {
-  return nodes.filter(isHeard).map(({ fields, host }) => ({ zone: fields!.availability_zone ?? '', host }))
+  return nodes.filter(isHeard).map(({ info, host }) => ({ zone: info!.zone, host }))
 }
 
 /** A node joins a shard that lacks its host and uses its port, as with `init`; of those, the smallest. */

@@ -7,7 +7,6 @@
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
-import { linesOf } from '../tools/connect/fields.ts'
 import { Declined, type Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import { untilCluster, untilNone } from './job.ts'
@@ -24,7 +23,7 @@ export async function moveByKeys(
   target: ClusterNode,
   slot: number,
 ): Promise<void> {
-  const [database] = linesOf(infoOf(source), /^db([1-9]\d*)$/)[0] ?? []
+  const database = infoOf(source).databases.find(({ db }) => db > 0)?.db
   if (database !== undefined) {
     throw new Mistake(`${source.where} has keys in database ${database}; only those of database 0 can move.`)
   }

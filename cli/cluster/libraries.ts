@@ -1,10 +1,10 @@
 /** The function libraries of a cluster's shards, which should be the same on all. */
 import { listed } from '../../shared/health/cluster.ts'
+import { parseRows } from '../../shared/health/fields.ts'
 import { type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
-import { parseRows } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { hasSlots, infoOf } from './nodes.ts'
 
@@ -39,8 +39,8 @@ export async function copyFunctions(op: Operation, from: ClusterNode, to: Cluste
 /** Nodes before release 0.7.0 tell only how many they have. */
 export function libraryProblems({ shards }: Cluster): Problem[] {
   const primaries = shards.filter(hasSlots).map(({ primary }) => primary)
-  for (const field of ['libraries_digest', 'number_of_libraries']) {
-    const telling = primaries.filter(node => infoOf(node)[field] !== undefined)
+  for (const field of ['librariesDigest', 'libraries'] as const) {
+    const telling = primaries.filter(node => infoOf(node)[field] !== null)
     const [usual, ...others] = [...Map.groupBy(telling, node => infoOf(node)[field]).values()]
       .map(nodes => nodes.map(({ where }) => where))
       .sort((a, b) => b.length - a.length)

@@ -41,8 +41,7 @@ export async function replaceShard(
   const cluster = await op.cluster()
   const owners = heirId === null ? servingPrimaries(cluster) : [shardOf(cluster, heirId)!.primary]
   // Afterwards nothing would show that they are missing. The other shards may have only replicas left.
-  const library =
-    [model ?? [], cluster.nodes].flat().find(node => Number(infoOf(node).number_of_libraries) > 0) ?? model
+  const library = [model ?? [], cluster.nodes].flat().find(node => infoOf(node).libraries) ?? model
   if (heirId !== null && library !== undefined) await copyFunctions(op, library, owners[0]!)
   for (const { take } of heirId === null ? [] : raisingMode(op, cluster, owners[0]!)) {
     const failure = await attempt(take())
@@ -76,7 +75,7 @@ export async function untilLeading(op: Operation, memberId: string): Promise<voi
   if (shard === undefined || !isHeard(shard.primary)) return
   const { primary } = shard
   const isUnled = lackOfLeader(primary) !== null
-  const isNew = shard.record === null && (isUnled || infoOf(primary).deployment_state === 'unfounded')
+  const isNew = shard.record === null && (isUnled || infoOf(primary).deploymentState === 'unfounded')
   if (primary.deployment !== undefined && isNew) return foundShard(inside(op), shard, primary.deployment)
   if (!isUnled) return
   await foundWith(await op.connections.session(primary), shard.servers.filter(isHeard).length, urge =>
@@ -84,7 +83,7 @@ export async function untilLeading(op: Operation, memberId: string): Promise<voi
       await urge()
       const now = shardOf(cluster, primary.id)
       const lack = lackOfLeader(now?.primary ?? primary)
-      const isBusy = now?.replicas.some(node => infoOf(node).master_sync_in_progress === '1') === true
+      const isBusy = now?.replicas.some(node => infoOf(node).isInFullSync) === true
       return lack && busyIf(op, isBusy, lack)
     }),
   )

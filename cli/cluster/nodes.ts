@@ -1,13 +1,14 @@
 /** What the tables of a cluster's nodes say about each other, and about the slots. */
 
 import type { NodeLine } from '../../server/cluster/nodes-file.ts'
+import { type Info, readInfo } from '../deployment/info.ts'
 import type { Cluster, ClusterNode, ClusterShard, Place, Server } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 
 /** The shortest beginning of an ID that names a node. */
 const ID_PREFIX_MIN = 6
+const NOTHING_TOLD = readInfo('')
 
 export function slotsOf({ slots }: NodeLine): number[] {
   return slots.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, at) => first + at))
@@ -18,9 +19,9 @@ export function isHeard({ table }: Server): boolean {
   return table !== undefined
 }
 
-/** Empty unless it is heard. */
-export function infoOf({ table, fields }: Server): Fields {
-  return (table && fields) ?? {}
+/** It tells nothing unless the node is heard. */
+export function infoOf({ table, info }: Server): Info {
+  return (table && info) ?? NOTHING_TOLD
 }
 
 export function knows({ table }: Server, id: string): boolean {
@@ -32,7 +33,7 @@ export function isBlank({ table, line }: ClusterNode): boolean {
 }
 
 export function isLinked(node: Server): boolean {
-  return infoOf(node).master_link_status === 'up'
+  return infoOf(node).link?.isUp === true
 }
 
 export function hasSlots({ slots }: ClusterShard): boolean {
@@ -105,7 +106,7 @@ export function lackOfAgreement(cluster: Cluster): string | null {
 
 /** Null unless one of these refuses requests for the state of the cluster. */
 export function lackOfService(nodes: readonly ClusterNode[]): string | null {
-  const down = nodes.find(({ table }) => table?.clusterInfo.cluster_state === 'fail')
+  const down = nodes.find(({ table }) => table?.clusterInfo.isDown)
   return down === undefined ? null : `${down.where} says that the cluster is down`
 }
 

@@ -51,7 +51,7 @@ function seenIn(cluster: Cluster): SeenCluster {
       givingUp: givingUp(cluster),
       isEmptied: isEmptied(cluster, shard),
     })),
-    down: namesOf(cluster.nodes.filter(node => node.table?.clusterInfo.cluster_state === 'fail')),
+    down: namesOf(cluster.nodes.filter(node => node.table?.clusterInfo.isDown)),
     remedies: {
       unassigned: `${remedyOf('slots-unassigned', null)} ${lastResort(cluster)}`,
       down: ifAllMoved(cluster).slice(1) || undefined,

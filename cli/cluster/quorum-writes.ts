@@ -1,6 +1,6 @@
 /** Quorum writes in a cluster, where each shard has a sync set of its own. */
 
-import { QUORUM_MODES, type QuorumMode } from '../../server/config/settings.ts'
+import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { infosOf } from '../../shared/health/observation.ts'
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import type { Operation, Step } from '../operation/operation.ts'
@@ -30,7 +30,7 @@ export async function switchClusterMode(op: Operation, mode: string): Promise<bo
 
 /** The files of a new shard may be older than the last change of the mode, which must hold for its keys. */
 export function raisingMode(op: Operation, { shards }: Cluster, primary: ClusterNode): Step[] {
-  const rankOf = (node: ClusterNode): number => QUORUM_MODES.indexOf(modeOf(node) as QuorumMode)
+  const rankOf = (node: ClusterNode): number => QUORUM_MODES.indexOf(modeOf(node))
   const others = shards.filter(hasSlots).map(shard => shard.primary)
   const model = others.reduce((best, node) => (rankOf(node) > rankOf(best) ? node : best), primary)
   if (model === primary || !hasQuorumWrites(primary)) return []
@@ -52,10 +52,8 @@ export function acceptingLoss(op: Operation, cluster: Cluster, shard: ClusterSha
     await op.ask(survivor, 'QUORUM', 'ACCEPT-LOSS')
     for (const line of losses) op.warn(line)
     await untilCluster(op, now => {
-      const { quorum_state, quorum_trouble = 'it is down' } = infoOf(shardWith(now, survivor.id).primary)
-      return quorum_state === 'leader'
-        ? null
-        : `${where} has accepted the loss, but does not lead: ${quorum_trouble}`
+      const { isLeader, trouble = 'it is down' } = infoOf(shardWith(now, survivor.id).primary).quorum ?? {}
+      return isLeader ? null : `${where} has accepted the loss, but does not lead: ${trouble}`
     })
   }
   return { what: [`Go on with the data of ${where}.`, ...(op.dryRun ? losses.slice(1) : [])].join(' '), take }

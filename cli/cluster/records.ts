@@ -3,6 +3,7 @@
  * unlisted before it leaves. Where no node has a `deployment-id`, nothing here sends a request.
  */
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
+import { parsePairs } from '../../shared/health/fields.ts'
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
 import {
   answers,
@@ -22,7 +23,6 @@ import { isVoter, type Members } from '../members/steps.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { addressText } from '../tools/connect/address.ts'
-import { parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { inside, rehearsed, servingCluster, untilCluster } from './job.ts'
 import { hasSlots, idsOf, infoOf, isHeard, nodesText, placesOf, shardOf, shardWith } from './nodes.ts'
@@ -94,7 +94,7 @@ export async function foundShard(op: Operation, shard: ClusterShard, id: string)
       id: node.memberId,
     })
   // The primary has lost its files, and has not been replaced. Its replicas keep their copies for ever.
-  const isFollowed = shard.replicas.every(node => node.fields?.master_link_status === 'up')
+  const isFollowed = shard.replicas.every(node => node.info?.link?.isUp)
   if (last !== null && lacksRecord(shard) && isFollowed && !hasQuorumWrites(primary) && !op.dryRun) {
     const kept = members.map(member => ({ ...member, ...entryOf(last.members, member), id: member.id }))
     const next = { ...last, generation: last.generation + 1, version: 1, members: kept }
@@ -104,11 +104,11 @@ export async function foundShard(op: Operation, shard: ClusterShard, id: string)
 }
 
 function lacksRecord({ primary }: ClusterShard): boolean {
-  return primary.fields?.deployment_record === undefined
+  return !primary.info?.hasRecord
 }
 
 function isUnfounded(shard: ClusterShard): boolean {
-  return lacksRecord(shard) || shard.primary.fields?.quorum_state === 'forming'
+  return lacksRecord(shard) || shard.primary.info?.quorum?.state === 'forming'
 }
 
 /** Founds every shard that is not founded, with `id` if no node has one. Returns those shards. */
@@ -133,7 +133,7 @@ export async function adopt(op: Operation, id?: string): Promise<ClusterShard[]>
 
 /** The same once every node answers and has the directive: so never in the middle of an upgrade. */
 export async function adoptIfDue(op: Operation, { nodes }: Cluster): Promise<void> {
-  if (!nodes.every(node => infoOf(node).deployment_id)) return
+  if (!nodes.every(node => infoOf(node).deploymentId)) return
   const failure = await attempt(adopt(op))
   if (failure instanceof Mistake) op.warn(`A shard is still not founded. ${failure.message}`)
 }

@@ -16,7 +16,6 @@ import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import type { Address } from '../tools/connect/address.ts'
-import { keyCount } from '../tools/connect/fields.ts'
 import { attempt, sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { electableIn, evenIfDiverged, refuseUnseen } from '../tools/quorum/accept-loss.ts'
@@ -173,7 +172,7 @@ function revival(
     const what = `Let the slots ${slotsText(slots)} begin empty.`
     return { what, take: async () => replaceShard(op, shard, await emptiedOf(op, cluster, shard)) }
   }
-  const data = `the data of ${best.where} (${count(keyCount(infoOf(best)), 'key')})`
+  const data = `the data of ${best.where} (${count(infoOf(best).keys, 'key')})`
   const take = async (): Promise<string> => {
     const session = await op.connections.session(best)
     await evenIfDiverged(session, infoOf(best), () => session.ask('CLUSTER', 'FAILOVER', 'TAKEOVER'))
@@ -200,7 +199,7 @@ async function emptiedOf(op: Operation, cluster: Cluster, shard: ClusterShard): 
   for (const { address, sibling } of displacements(cluster, op.target.tls !== null)) {
     if (shardOf(cluster, sibling) !== shard) continue
     const node = await attempt(nodeAt(op, address))
-    if (node instanceof Mistake || keyCount(infoOf(node)) > 0 || node.line.slots.length > 0) continue
+    if (node instanceof Mistake || infoOf(node).keys > 0 || node.line.slots.length > 0) continue
     const home = shardOf(cluster, node.id)
     if (home === undefined ? isBlank(node) : !hasSlots(home)) found.push(address)
   }

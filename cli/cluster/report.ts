@@ -52,7 +52,7 @@ export function shardRow(cluster: Cluster, shard: ClusterShard): ShardRow {
   const { primary, replicas, slots } = shard
   const seen = (node: ClusterNode): Seen => ({
     isDown: suspectersOf(cluster, node).length > 0,
-    isBusy: cluster.nodes.some(other => other.table?.clusterInfo.cluster_busy_nodes?.includes(node.id)),
+    isBusy: cluster.nodes.some(other => other.table?.clusterInfo.busyNodes?.includes(node.id)),
     isLinked: null,
   })
   return {

@@ -7,7 +7,6 @@ import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation, Step } from '../operation/operation.ts'
-import { isOurs, keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, size } from '../tools/output.ts'
 import { Cancelled, moveAtomically, pendingMigration } from './atomic-move.ts'
@@ -110,17 +109,16 @@ export async function reshard(
  * are taken to be equally large.
  */
 function refuseOverflow(op: Operation, cluster: Cluster, moves: readonly Move[]): void {
-  const field = (id: string, name: string): number => Number(infoOf(shardOf(cluster, id)!.primary)[name]) || 0
   const bytesOf = ({ from, slots }: Move): number =>
-    (field(from, 'used_memory_dataset') * slots.length) / shardOf(cluster, from)!.slots.length
+    ((infoOf(shardOf(cluster, from)!.primary).memory.dataset || 0) * slots.length) /
+    shardOf(cluster, from)!.slots.length
   for (const [to, incoming] of Map.groupBy(moves, move => move.to)) {
     const more = Math.round(incoming.reduce((sum, move) => sum + bytesOf(move), 0))
-    const [used, limit] = [field(to, 'used_memory'), field(to, 'maxmemory')]
-    if (limit === 0 || used + more <= limit) continue
-    const would = `uses ${size(used)} and would get about ${size(more)}`
     const { primary } = shardOf(cluster, to)!
+    const { used, max: limit, policy = '' } = infoOf(primary).memory
+    if (!(limit > 0 && used + more > limit)) continue
+    const would = `uses ${size(used)} and would get about ${size(more)}`
     const figures = `${primary.where} ${would}, but its maxmemory is ${size(limit)}`
-    const { maxmemory_policy: policy = '' } = infoOf(primary)
     // An earlier run may have moved some.
     if (!policy.startsWith('allkeys-')) throw new Mistake(`${figures}. The slots stay where they are now.`)
     op.tell(`${figures}. It will evict keys (${policy}).`)
@@ -168,7 +166,7 @@ function untilAtRest(op: Operation, byNode: Weights): Promise<Cluster> {
     const silent = primaries.find(node => !isHeard(node))
     if (silent?.answer instanceof Mistake) return `a primary is missing. ${silent.answer.message}`
     if (silent !== undefined) return busyIf(op, true, `${silent.where} is loading its data`)
-    for (const node of primaries.filter(isHoldfast)) {
+    for (const node of primaries.filter(node => infoOf(node).isOurs)) {
       const pending = await attempt(pendingMigration(op, node))
       if (pending !== null) return pending instanceof Mistake ? pending.message : pending
     }
@@ -185,10 +183,6 @@ function untilAtRest(op: Operation, byNode: Weights): Promise<Cluster> {
   })
 }
 
-function isHoldfast(node: ClusterNode): boolean {
-  return isOurs(infoOf(node))
-}
-
 /** @param advance called with 1 for each slot that moves alone, and with 0 while a range is on its way */
 async function moveBatch(
   op: Operation,
@@ -199,8 +193,8 @@ async function moveBatch(
   const { primary: source, slots: owned } = shardOf(cluster, from)!
   const target = shardOf(cluster, to)!.primary
   // The plan takes a shard's highest slots, so from the top its ranges stay whole.
-  if (isHoldfast(source) && isHoldfast(target)) {
-    const keysPerSlot = keyCount(infoOf(source)) / owned.length
+  if (infoOf(source).isOurs && infoOf(target).isOurs) {
+    const keysPerSlot = infoOf(source).keys / owned.length
     const most = Math.min(BATCH.slots, Math.ceil(BATCH.keys / keysPerSlot))
     return moveAtomically(op, source, target, slots.slice(-most), () => advance(0))
   }

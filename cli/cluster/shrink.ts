@@ -9,7 +9,6 @@ import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { refuseAborted } from '../operation/patience.ts'
 import { addressText } from '../tools/connect/address.ts'
-import { keyCount } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { failOver } from './failover.ts'
 import { inside, untilCluster } from './job.ts'
@@ -139,7 +138,7 @@ function refuseRemoval(cluster: Cluster, leaves: Leaves): void {
     throw new Mistake('No shard would be left for the slots; the last one cannot be removed.')
   }
   for (const node of cluster.nodes) {
-    if (leaves(node) && node.fields?.loading === '1' && !isHeard(node))
+    if (leaves(node) && node.info?.isLoading && !isHeard(node))
       throw new Mistake(`${node.where} is loading its data, and cannot be reset yet: wait, or stop it.`)
     if (leaves(node) || !(node.answer instanceof Mistake)) continue
     const remedy = 'It would bring the others back when it returns: start it, or remove it too'
@@ -173,7 +172,7 @@ async function dismiss(op: Operation, leaves: Leaves): Promise<void> {
       if (slots.length > 0 || !replicas.every(leaves)) {
         throw new Mistake(`${primary.where} has got slots or a replica meanwhile; run this again.`)
       }
-      const keys = keyCount(infoOf(primary))
+      const { keys } = infoOf(primary)
       if (keys > 0) return `${primary.where} still has keys, though it has no slots`
     }
     const dissenter = dissentersOnSlots(cluster).find(node => !leaves(node))

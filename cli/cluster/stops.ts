@@ -5,7 +5,6 @@ import { has } from '../deployment/cluster.ts'
 import type { Cluster, ClusterNode, ClusterShard } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { byMostData } from '../tools/appoint.ts'
-import { keyCount, linesOf } from '../tools/connect/fields.ts'
 import { Refused } from '../tools/failure.ts'
 import { infoOf, isHeard } from './nodes.ts'
 import { shardRow } from './report.ts'
@@ -37,7 +36,7 @@ export function stoppedShards(cluster: Cluster): ClusterShard[] {
 export function survivorAmong<Node extends ClusterNode>(replicas: readonly Node[]): Node | undefined {
   // An empty replica outside the sync set of its shard cannot.
   const isOutsider = (node: Node): boolean =>
-    hasQuorumWrites(node) && !isInSyncSet(node) && keyCount(infoOf(node)) === 0
+    hasQuorumWrites(node) && !isInSyncSet(node) && infoOf(node).keys === 0
   return replicas
     .filter(node => isHeard(node) && !isOutsider(node))
     .sort((a, b) => byMostData(infoOf(a), infoOf(b)) || (a.id < b.id ? -1 : 1))[0]
@@ -81,11 +80,12 @@ export function ifAllMoved(cluster: Cluster): string {
 export function displacements({ nodes }: Cluster, usesTls = false): Displacement[] {
   const silent = new Set(nodes.filter(({ answer }) => answer instanceof Mistake).map(({ id }) => id))
   const found = nodes
-    .flatMap(node => linesOf(node.table?.clusterInfo ?? {}, /^cluster_displaced_node(\d+)$/))
-    .map(([, { id = '', ip = '', port, 'tls-port': tlsPort, primary = '' }]) => {
-      const ports = (usesTls ? [tlsPort, port] : [port, tlsPort]).map(Number)
-      return { id, address: { host: ip, port: ports.find(Boolean) ?? 0 }, sibling: primary }
-    })
+    .flatMap(({ table }) => table?.clusterInfo.displaced ?? [])
+    .map(({ id, host, port, tlsPort, primaryId }) => ({
+      id,
+      address: { host, port: usesTls ? tlsPort || port : port || tlsPort },
+      sibling: primaryId,
+    }))
   return [...new Map(found.map(each => [each.id, each])).values()].filter(({ id }) => silent.has(id))
 }
 

@@ -1,10 +1,10 @@
 /** What a shard with quorum writes needs when nodes come and go. */
 
-import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
+import type { QuorumMode } from '../../server/config/settings.ts'
+import { parsePairs } from '../../shared/health/fields.ts'
 import type { ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
-import { parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { untilCluster } from './job.ts'
@@ -14,8 +14,8 @@ import { infoOf, isHeard, shardOf } from './nodes.ts'
 const MIN_SERVERS = 3
 
 /** Also `no` for Redis and Valkey. */
-export function modeOf(node: ClusterNode): string {
-  return infoOf(node).quorum_mode ?? 'no'
+export function modeOf(node: ClusterNode): QuorumMode {
+  return infoOf(node).quorumMode ?? 'no'
 }
 
 export function hasQuorumWrites(node: ClusterNode): boolean {
@@ -23,7 +23,7 @@ export function hasQuorumWrites(node: ClusterNode): boolean {
 }
 
 export function isInSyncSet(node: ClusterNode): boolean {
-  return Number(infoOf(node).quorum_generation) > 0
+  return Boolean(infoOf(node).quorum?.generation)
 }
 
 /** Slots move only between shards that both have the mode or both lack it. */
@@ -36,7 +36,7 @@ export function refuseMixedModes(nodes: readonly ClusterNode[]): void {
 
 /** The primary would refuse it for ever. */
 export function refuseForeignReplica(node: ClusterNode, primary: ClusterNode): void {
-  if (!hasQuorumWrites(primary) || infoOf(node).quorum_mode !== undefined) return
+  if (!hasQuorumWrites(primary) || infoOf(node).quorumMode !== null) return
   const what = `${node.where} is Redis, Valkey or an earlier Holdfast, and the shard has quorum writes`
   throw new Mistake(`${what}; "holdfast cluster quorum-writes no ${primary.where}" switches them off.`)
 }
@@ -59,9 +59,9 @@ export async function refuseSmallShard(
 
 /** Null if the primary has no quorum writes, or leads a sync set. */
 export function lackOfLeader(primary: ClusterNode): string | null {
-  const info = infoOf(primary)
-  if (info.quorum_state === undefined || info.quorum_state === 'leader') return null
-  return `${primary.where} leads no sync set: ${info.quorum_trouble || info.quorum_state}`
+  const { quorum } = infoOf(primary)
+  if (quorum === null || quorum.isLeader) return null
+  return `${primary.where} leads no sync set: ${quorum.trouble || quorum.state}`
 }
 
 /**
@@ -74,18 +74,15 @@ export async function untilSpared(
   primaryId: string,
   gone: readonly ClusterNode[],
 ): Promise<void> {
-  const ids = gone.map(node => infoOf(node).quorum_member_id)
+  const ids = gone.map(node => infoOf(node).quorum?.memberId)
   await untilCluster(op, cluster => {
     const primary = shardOf(cluster, primaryId)?.primary
     if (primary === undefined) return null
     if (!isHeard(primary))
       return `${primary.where} does not answer, so ${gone.at(-1)!.where} may have the last copy`
     if (!hasQuorumWrites(primary)) return null
-    const info = infoOf(primary)
-    const confirming = listedMembers(info).filter(
-      ({ id, state }) => (state === 'leader' || state === 'online') && !ids.includes(id),
-    )
-    if (confirming.length >= (Number(info.quorum_members_needed) || 0)) return null
+    const { members = [], needed = 0 } = infoOf(primary).quorum ?? {}
+    if (members.filter(({ id, confirms }) => confirms && !ids.includes(id)).length >= needed) return null
     return `the sync set of ${primary.where} needs ${gone.at(-1)!.where} for its majority`
   })
 }

@@ -3,7 +3,7 @@
 import { NodeFlag } from '../../server/cluster/cluster-node.ts'
 import type { NodeLine } from '../../server/cluster/nodes-file.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
-import { type Fields, isSentinel } from '../../shared/health/fields.ts'
+import type { Fields } from '../../shared/health/fields.ts'
 import { shareSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -39,11 +39,11 @@ export function ownLine({ table }: Server): NodeLine | undefined {
 
 /** Undefined if it answers in cluster mode. */
 export function whyNoNode(server: Server): Mistake | undefined {
-  const { where, fields } = server
-  if (fields === null || fields.cluster_enabled === '1') return failureOf(server)
-  if (isSentinel(fields)) return new Mistake(`${where} is a sentinel, not a node of a cluster.`)
+  const { where, info } = server
+  if (info === null || info.isCluster) return failureOf(server)
+  if (info.isSentinel) return new Mistake(`${where} is a sentinel, not a node of a cluster.`)
   const remedy = 'start it with "cluster-enabled yes"'
-  return beforeShards(where, fields) ?? new Standalone(`${where} is not in cluster mode; ${remedy}.`)
+  return beforeShards(where, info) ?? new Standalone(`${where} is not in cluster mode; ${remedy}.`)
 }
 
 /**
@@ -58,7 +58,7 @@ export function assembleCluster(
   const hearAt = (place: Place): Server => hear({ ...place, kind: 'server' })
   const asked: Server[] = []
   for (const server of contacts.map(hearAt)) {
-    const primaries = beforeShards(server.where, server.fields)?.primaries
+    const primaries = beforeShards(server.where, server.info)?.primaries
     if (primaries === undefined) asked.push(server)
     for (const { host, nodeId, port } of primaries ?? []) {
       const primary = hearAt({ host, port })
@@ -163,7 +163,7 @@ export function clusterOf(found: readonly ClusterNode[], aliases: readonly Membe
  * @param primaries by their config epochs
  */
 function homeOf(node: ClusterNode, primaries: readonly ClusterNode[]): ClusterNode | undefined {
-  const infoOf = ({ table, fields }: ClusterNode): Fields => (table && fields) ?? {}
+  const infoOf = ({ table, info }: ClusterNode): Fields => (table && info?.raw) ?? {}
   const named = primaries.find(each => each === node || each.id === node.line.primary)
   const info = infoOf(named ?? node)
   const latest = primaries.findLast(each => each === named || shareSyncSet(info, infoOf(each)))
@@ -182,14 +182,14 @@ function shardFrom(
 ): Omit<ClusterShard, 'slots'> {
   const servers = [primary, ...replicas]
   const entries = servers.flatMap(({ record }) => record?.members ?? [])
-  const followed = servers.filter(({ fields }) => fields?.master_link_status === 'up').map(primaryOf)
+  const followed = servers.filter(({ info }) => info?.link?.isUp).map(primaryOf)
   const at = (nodes: readonly ClusterNode[], placesOf: (node: ClusterNode) => Place[]): ClusterNode[] =>
     nodes.flatMap(node => placesOf(node).map(({ host, port }) => ({ ...node, host, port })))
   const live = servers.filter(answers)
   const asked = [
     ...at(live, node => [...aliases.filter(each => isSameProcess(each, node)), ...placesIn(node.line), node]),
     ...at(live, node => entries.filter(({ id }) => id !== undefined && id === node.memberId)),
-    ...at(live, node => (node.fields!.role === 'master' ? followed : [])),
+    ...at(live, node => (node.info!.role === 'primary' ? followed : [])),
     ...at(servers, node => (answers(node) ? [] : placesIn(node.line))),
   ]
   const unwatched = { name: null, sentinels: [], proxies: [], watch: null }

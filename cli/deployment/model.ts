@@ -4,12 +4,14 @@
  * Members are what `shared/health` judges, so the tools and the pages come to one verdict.
  */
 import type { NodeLine } from '../../server/cluster/nodes-file.ts'
-import { type Fields, keyCount } from '../../shared/health/fields.ts'
+import type { Fields } from '../../shared/health/fields.ts'
+import { addressIn } from '../../shared/health/fields.ts'
 import type { Heard, Observation, View } from '../../shared/health/observation.ts'
 import { type DeploymentMember, type DeploymentRecord, isLater } from '../../shared/replication/deployment.ts'
 import type { SiteRecord, SiteRole } from '../../shared/replication/sites.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
+import type { ClusterInfo, Info } from './info.ts'
 
 export type Kind = DeploymentMember['kind']
 
@@ -29,8 +31,10 @@ interface Process<K extends Kind, Answer> extends Contact<K>, Heard<Answer> {
   readonly address: Address
   /** A `Refused` if it runs but does not tell, and an `Unasked` if the survey has left it out. */
   readonly answer: Answer | Mistake
-  /** A server's INFO, a sentinel's SENTINEL MASTER, or a proxy's row. Null without an answer. */
-  readonly fields: Fields | null
+  /** Null for a proxy, and without an answer. */
+  readonly info: Info | null
+  /** A sentinel's SENTINEL MASTER, or what the sentinels say of a proxy. Null for a server too. */
+  readonly row: Fields | null
   /** Its own copy. */
   readonly record: DeploymentRecord | null
   /** The `id` that it has, or would get, in the member record. */
@@ -49,7 +53,7 @@ export interface Server extends Process<'server', Fields> {
 export interface NodeTable {
   /** CLUSTER NODES, without nodes in a handshake. */
   readonly lines: readonly NodeLine[]
-  readonly clusterInfo: Fields
+  readonly clusterInfo: ClusterInfo
 }
 
 export interface ClusterNode extends Server {
@@ -155,11 +159,11 @@ export function unheard<K extends Kind>(contact: Contact<K>, why?: Mistake): Mem
   const { kind, host, port, address = { host, port } } = contact
   const where = addressText(address)
   const answer = why ?? new Unasked(`${where} was not asked.`)
-  return { kind, host, port, address, where, answer, fields: null, record: null } as MemberOf<K>
+  return { kind, host, port, address, where, answer, info: null, row: null, record: null } as MemberOf<K>
 }
 
-export function answers({ fields }: Pick<Member, 'fields'>): boolean {
-  return fields !== null
+export function answers({ answer }: Pick<Member, 'answer'>): boolean {
+  return !(answer instanceof Mistake)
 }
 
 export function failureOf({ answer }: Member): Mistake | undefined {
@@ -171,8 +175,18 @@ export function isAt(a: Place, b: Place): boolean {
 }
 
 /** Whether it loads data, from its files or from a primary. */
-export function isSyncing({ fields }: Member): boolean {
-  return fields?.loading === '1' || fields?.master_sync_in_progress === '1'
+export function isSyncing({ info }: Pick<Member, 'info'>): boolean {
+  return info !== null && (info.isLoading || info.isInFullSync)
+}
+
+/** Whether it loads its own files. */
+export function isStarting({ info }: Member): boolean {
+  return info?.isLoading === true && !info.isInFullSync
+}
+
+/** That of its sync set; 0 without one. */
+export function generationOf({ info }: Member): number {
+  return info?.quorum?.generation ?? 0
 }
 
 export function entryOf<T extends Contact>(all: readonly T[], wanted: Contact): T | undefined {
@@ -196,7 +210,7 @@ export function unlessStranger<M extends Member>(member: M, id: string | undefin
   const { where, deployment = id } = member
   if (id === undefined || deployment === id) return member
   const answer = new Mistake(`${where} belongs to the deployment ${deployment}, not to ${id}.`)
-  return { ...member, answer, fields: null, record: null }
+  return { ...member, answer, info: null, row: null, record: null }
 }
 
 export function latestIn(members: readonly Pick<Member, 'record'>[]): DeploymentRecord | null {
@@ -208,17 +222,16 @@ export function latestIn(members: readonly Pick<Member, 'record'>[]): Deployment
 }
 
 export function isConfirmed(primary: Member | null): boolean {
-  return primary?.fields?.deployment_state === 'confirmed'
+  return primary?.info?.deploymentState === 'confirmed'
 }
 
-export function hasData({ fields }: Member): boolean {
-  return fields !== null && (keyCount(fields) > 0 || Number(fields.number_of_libraries) > 0)
+export function hasData({ info }: Member): boolean {
+  return Boolean(info?.keys || info?.libraries)
 }
 
 /** Undefined if it does not tell. */
-function runIdOf(member: Member): string | undefined {
-  if (member.answer instanceof Mistake) return undefined
-  return member.kind === 'sentinel' ? (member.answer.info.run_id ?? member.memberId) : member.answer.run_id
+function runIdOf({ kind, info, memberId }: Member): string | undefined {
+  return info?.runId ?? (kind === 'sentinel' && info !== null ? memberId : undefined)
 }
 
 /** One process may have several addresses. */
@@ -227,19 +240,17 @@ export function isSameProcess(a: Member, b: Member): boolean {
 }
 
 /** Whom a sentinel names, or a replica follows. It must have answered. */
-export function primaryOf({ kind, fields }: Member): Contact<'server'> {
-  const [host = '', port] =
-    kind === 'sentinel' ? [fields!.ip, fields!.port] : [fields!.master_host, fields!.master_port]
-  return { kind: 'server', host, port: Number(port) & 0xffff }
+export function primaryOf({ info, row }: Member): Contact<'server'> {
+  const { host, port } = info?.link ?? addressIn(row ?? {})
+  return { kind: 'server', host, port }
 }
 
 export function names(sentinel: Member, server: Member): boolean {
-  return isAt(primaryOf(sentinel), server) || sentinel.fields!.runid === server.fields?.run_id
+  return isAt(primaryOf(sentinel), server) || sentinel.row!.runid === server.info?.runId
 }
 
 /** Whether it is the primary, or gets its stream. */
 export function isFedBy(server: Member, primary: Member): boolean {
   if (isSameProcess(server, primary)) return true
-  const { master_link_status, master_replid } = server.fields ?? {}
-  return master_link_status === 'up' && master_replid === primary.fields!.master_replid
+  return server.info?.link?.isUp === true && server.info.replicationId === primary.info!.replicationId
 }

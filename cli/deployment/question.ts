@@ -4,9 +4,8 @@ import { CorruptNodesFile, parseNodesFile } from '../../server/cluster/nodes-fil
 import { withDifferingKeys } from '../../shared/control/examine.ts'
 import { viewOf } from '../../shared/control/sentinel-view.ts'
 import { clockOffset, withClock } from '../../shared/health/clocks.ts'
-import { type Fields, isOurs, parseInfo, parsePairs, parseRows } from '../../shared/health/fields.ts'
+import { type Fields, parsePairs, parseRows } from '../../shared/health/fields.ts'
 import { lacksDirective, MIN_REPLICAS } from '../../shared/health/process.ts'
-import { readRecord } from '../../shared/replication/deployment.ts'
 import { nowMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -14,6 +13,7 @@ import type { Questioner } from '../tools/connect/questioner.ts'
 import { attempt, Refused } from '../tools/failure.ts'
 import { has } from './cluster.ts'
 import type { Connections } from './connections.ts'
+import { readClusterInfo, readInfo } from './info.ts'
 import {
   type Contact,
   type Kind,
@@ -55,22 +55,21 @@ export async function question<K extends Kind>(
 
 /** What the user has named may be the proxy of a cluster. */
 async function askProxy(session: Questioner): Promise<Partial<Server> | null> {
-  const fields = await infoOfProxy(session)
-  return fields && { answer: fields, fields }
+  const info = await infoOfProxy(session)
+  return info && { answer: info.raw, info }
 }
 
 async function askServer(session: Questioner, sections?: readonly string[]): Promise<Partial<Server>> {
   const askedMs = nowMs()
   const told = await session.info(...(sections ? ['server', 'replication', 'cluster', ...sections] : []))
-  const info = withClock(told, clockOffset(told.server_time_usec, askedMs, nowMs()))
-  const { deployment_id: deployment, deployment_member_id: memberId } = info
-  const [fields, table, isOutdated] = await Promise.all([
-    sections ? info : withEvidence(session, info),
-    info.cluster_enabled === '1' && info.loading !== '1' ? askTable(session) : undefined,
-    deployment === undefined && (!isOurs(info) || lacksDeploymentId(session)),
+  withClock(told.raw, clockOffset(told.raw.server_time_usec, askedMs, nowMs()))
+  const { deploymentId: deployment, memberId, record } = told
+  const [answer, table, isOutdated] = await Promise.all([
+    sections ? told.raw : withEvidence(session, told.raw),
+    told.isCluster && !told.isLoading ? askTable(session) : undefined,
+    deployment === undefined && (!told.isOurs || lacksDeploymentId(session)),
   ])
-  const record = readRecord(info.deployment_record)
-  return { answer: fields, fields, table, record, memberId, deployment, isOutdated }
+  return { answer, info: { ...told, raw: answer }, table, record, memberId, deployment, isOutdated }
 }
 
 /** Of a server that reports no conditions, also what else they are derived from. */
@@ -80,7 +79,7 @@ async function withEvidence(session: Questioner, info: Fields): Promise<Fields> 
     attempt(session.info('tls')),
     lacksDirective(info) ? attempt(session.ask('CONFIG', 'GET', MIN_REPLICAS)) : [],
   ])
-  return { ...info, ...(tls instanceof Mistake ? {} : tls), ...parsePairs(least) }
+  return { ...info, ...(tls instanceof Mistake ? {} : tls.raw), ...parsePairs(least) }
 }
 
 async function lacksDeploymentId(session: Questioner): Promise<boolean> {
@@ -95,7 +94,7 @@ export async function askTable(session: Questioner): Promise<NodeTable> {
     const lines = parseNodesFile(String(nodes), false)?.nodes ?? []
     return {
       lines: lines.filter(line => !has(line, NodeFlag.handshake)),
-      clusterInfo: parseInfo(String(state)),
+      clusterInfo: readClusterInfo(String(state)),
     }
   } catch (error) {
     if (!(error instanceof CorruptNodesFile)) throw error
@@ -108,9 +107,10 @@ async function askSentinel(session: Questioner, name: string): Promise<Partial<S
     session.ask(...words).catch(why => (why instanceof Refused ? why : Promise.reject(why)))
   const view = await viewOf(name, ask)
   const deployment = view.primary['deployment-id'] || undefined
-  const told = { answer: view, fields: view.primary, deployment }
+  const info = readInfo(view.info)
+  const told = { answer: view, info, row: view.primary, deployment }
   if (deployment !== undefined) return { ...told, memberId: view.id, record: view.record ?? null }
-  const isForeign = view.info.run_id !== undefined && !isOurs(view.info)
+  const isForeign = info.runId !== undefined && !info.isOurs
   const [id, isOutdated] = await Promise.all([
     ask('SENTINEL', 'MYID'),
     isForeign || session.textOf('SENTINEL', 'DEPLOYMENT', name).then(text => /^ERR unknown/i.test(text)),

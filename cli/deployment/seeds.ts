@@ -1,5 +1,5 @@
 /** Where a survey begins: whether a target names servers or sentinels, and of which primaries. */
-import { type Fields, isSentinel, parsePairs, parseRows } from '../../shared/health/fields.ts'
+import { type Fields, parsePairs, parseRows } from '../../shared/health/fields.ts'
 import { Mistake } from '../mistake.ts'
 import { type Address, addressText, SENTINEL_PORT } from '../tools/connect/address.ts'
 import { Declined, type Questioner } from '../tools/connect/questioner.ts'
@@ -55,8 +55,8 @@ async function identify(connections: Connections, address: Address): Promise<Fie
   const session = await connections.session({ kind, address })
   const info = await attempt(session.info('server'))
   if (info instanceof Mistake) return primariesAt(session)
-  if (isSentinel(info)) return primariesAt(await connections.session({ kind: 'sentinel', address }))
-  throw notASentinel(session.where, (info.redis_mode ?? info.server_mode) === 'cluster')
+  if (info.isSentinel) return primariesAt(await connections.session({ kind: 'sentinel', address }))
+  throw notASentinel(session.where, info.isCluster === true)
 }
 
 export async function primariesAt(session: Questioner): Promise<Fields[]> {

@@ -2,7 +2,6 @@
  * The proxies of a cluster. No record lists them: the nodes tell of them. And a target may
  * be one of them, whose INFO passes for that of a single server, so that clients do not route by themselves.
  */
-import { type Fields, linesOf, parseInfo } from '../../shared/health/fields.ts'
 import { distinctProxies } from '../../shared/health/shard-proxies.ts'
 import { type HeardProxy, readHeardProxy } from '../../shared/replication/briefing.ts'
 import { Mistake } from '../mistake.ts'
@@ -12,10 +11,11 @@ import { Session } from '../tools/connect/session.ts'
 import type { Target } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
 import type { Connections } from './connections.ts'
+import type { Info } from './info.ts'
 import { type Cluster, type Place, type ProxyMember, type Server, unheard } from './model.ts'
 
-export function knowsProxies({ fields }: Server): boolean {
-  return Number(fields?.cluster_known_proxies) > 0
+export function knowsProxies({ info }: Server): boolean {
+  return Boolean(info?.knownProxies)
 }
 
 /** Each once. A user who may not run PROXY hears of none. */
@@ -31,7 +31,7 @@ export async function proxiesAt(connections: Connections, nodes: readonly Server
 export async function proxyMembersOf(connections: Connections, { nodes }: Cluster): Promise<ProxyMember[]> {
   return (await proxiesAt(connections, nodes)).map(({ host, isWatching, login, port }) => {
     const member = unheard({ kind: 'proxy', host, port })
-    return isWatching ? { ...member, answer: { login }, fields: { login } } : member
+    return isWatching ? { ...member, answer: { login }, row: { login } } : member
   })
 }
 
@@ -74,17 +74,12 @@ export class BeforeShards extends Mistake {
 }
 
 /** Null unless it is such a proxy. Its whole INFO would wait for a shard that is down. */
-export async function infoOfProxy(session: Questioner): Promise<Fields | null> {
-  const info = parseInfo(await session.textOf('INFO', 'cluster'))
-  return beforeShards(session.where, info) === undefined ? null : info
+export async function infoOfProxy(session: Questioner): Promise<Info | null> {
+  const info = await session.infoIfAllowed('cluster')
+  return info.shardPrimaries.length > 0 ? info : null
 }
 
 /** Undefined unless that is the INFO of such a proxy. */
-export function beforeShards(where: string, info: Fields | null): BeforeShards | undefined {
-  const primaries = linesOf(info ?? {}, /^holdfast_shard(\d+)$/).map(([, { ip = '', node = '', port }]) => ({
-    nodeId: node,
-    host: ip,
-    port: Number(port) & 0xffff,
-  }))
-  return primaries.length === 0 ? undefined : new BeforeShards(where, primaries)
+export function beforeShards(where: string, info: Info | null): BeforeShards | undefined {
+  return info?.shardPrimaries.length ? new BeforeShards(where, info.shardPrimaries) : undefined
 }

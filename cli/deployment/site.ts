@@ -3,11 +3,11 @@
  * these name decide what the deployment is. The sentinels also remember processes that have left it, so those
  * are shown, but not believed. No lead goes to the other site, so a survey never waits for it.
  */
-import { addressIn, type Fields, listedReplicas } from '../../shared/health/fields.ts'
+import { addressIn, type Fields } from '../../shared/health/fields.ts'
 import { estrangement, isUnlisted } from '../../shared/health/listing.ts'
 import { answerOf, isSameServer, type View } from '../../shared/health/observation.ts'
 import type { DeploymentRecord } from '../../shared/replication/deployment.ts'
-import { hasOwnPrimary, readSiteRecord, type SiteRole, supersedes } from '../../shared/replication/sites.ts'
+import { hasOwnPrimary, type SiteRole, supersedes } from '../../shared/replication/sites.ts'
 import { Mistake } from '../mistake.ts'
 import {
   answers,
@@ -135,12 +135,12 @@ function commonId(members: readonly Member[]): string | undefined {
 }
 
 /** It answers, and the primary that it names or follows is not that of another site. */
-function isAtHome({ fields }: Member): boolean {
-  return fields !== null && hasOwnPrimary(fields.site_role ?? fields['site-role'])
+function isAtHome({ info, row }: Member): boolean {
+  return info !== null && hasOwnPrimary(row ? row['site-role'] : info.site?.role)
 }
 
 function isLinked(member: Member): boolean {
-  return isAtHome(member) && member.fields!.master_link_status === 'up'
+  return isAtHome(member) && member.info!.link?.isUp === true
 }
 
 function isUnasked({ answer }: Member): boolean {
@@ -149,7 +149,7 @@ function isUnasked({ answer }: Member): boolean {
 
 /** Whom a replica follows in vain, once it is certain that nobody else names a primary. */
 function lostPrimary(met: readonly Member[]): Contact<'server'> | undefined {
-  const replica = met.find(each => isAtHome(each) && each.fields!.master_link_status === 'down')
+  const replica = met.find(each => isAtHome(each) && each.info!.link?.isUp === false)
   return replica && !met.some(isUnasked) ? primaryOf(replica) : undefined
 }
 
@@ -160,16 +160,16 @@ export function authorityIn(
 ): Pick<Shard, 'acting' | 'record'> {
   const latest = latestIn([{ record: known }, ...members])
   const signsOf = (server: Server): number[] => [
-    Number(server.fields!.quorum_state === 'leader'),
+    Number(server.info!.quorum?.isLeader === true),
     members.filter(each => each.kind === 'sentinel' && answers(each) && names(each, server)).length,
     server.record?.version ?? 0,
     Number(hasData(server)),
-    Number(server.fields!.connected_slaves),
+    server.info!.followers,
     Number(entryOf(latest?.members ?? [], server) !== undefined),
   ]
   const ranked = members
     .filter(each => each.kind === 'server')
-    .filter(({ fields, record }) => fields?.role === 'master' && record?.generation === latest?.generation)
+    .filter(({ info, record }) => info?.role === 'primary' && record?.generation === latest?.generation)
     .map(server => ({ server, signs: signsOf(server) }))
     .sort((a, b) => b.signs.map((sign, at) => sign - a.signs[at]!).find(Boolean) ?? 0)
   const acting = ranked[0]?.server ?? null
@@ -183,10 +183,9 @@ function recordOfStandby({ pair, role }: Standing): DeploymentRecord | null {
 
 /** @param members those of one site */
 function standingOf(members: readonly Member[]): Standing {
-  const claims = members.flatMap(({ fields }) => {
-    const pair = readSiteRecord(fields?.site_record)
-    return pair === null ? [] : [{ pair, role: fields!.site_role as SiteRole }]
-  })
+  const claims = members.flatMap(({ info }) =>
+    info?.site?.pair ? [{ pair: info.site.pair, role: info.site.role }] : [],
+  )
   const latest = claims.filter(({ pair }) => !claims.some(other => supersedes(other.pair, pair)))
   const [first] = latest.toSorted((a, b) => ROLES.indexOf(a.role) - ROLES.indexOf(b.role))
   return first ?? { pair: null, role: null }
@@ -197,7 +196,7 @@ function watchersOf(hear: Hear, met: readonly Member[], seeds: readonly Contact[
   const first = met
     .filter(each => each.kind === 'sentinel')
     .filter(each => answers(each) || entryOf(seeds, each))
-  const ids = first.filter(answers).flatMap(each => [each.memberId, answerOf(each)!.info.run_id])
+  const ids = first.filter(answers).flatMap(each => [each.memberId, each.info!.runId])
   const peers = first.flatMap(each => answerOf(each)?.sentinels ?? []).filter(row => !ids.includes(row.runid))
   return distinct([...first, ...peers.map(row => hear(contactIn('sentinel', row)))])
 }
@@ -225,23 +224,27 @@ function upstreamOf(hear: Hear, newest: View): Server {
 /** All servers that the sentinels or the primary tell of. */
 function replicasOf(hear: Hear, primary: Server | null, views: readonly View[]): Server[] {
   // Redis's sentinels take a backup in progress for a replica on port 0.
-  const serversIn = (rows: readonly Fields[]): Server[] =>
-    rows.filter(({ port }) => Number(port) > 0).map(row => hear(contactIn('server', row)))
-  const fed = listedReplicas(primary?.fields ?? {})
-  if (views.length === 0) return serversIn(fed)
+  const serversAt = (contacts: readonly Contact<'server'>[]): Server[] =>
+    contacts.filter(({ port }) => port > 0).map(contact => hear(contact))
+  const fed = fedBy(primary)
+  if (views.length === 0) return serversAt(fed)
   const rows = views.flatMap(view =>
     hasOwnPrimary(view.primary['site-role']) ? [view.primary, ...view.replicas] : view.replicas,
   )
   // The sentinels do not list a replica that is new to them, or that has `replica-announced no`.
   const hasMore = fed.length > views[0]!.replicas.filter(row => row['master-link-status'] === 'ok').length
-  return [...serversIn(rows), ...serversIn(hasMore ? fed : []).filter(answers)]
+  const known = serversAt(rows.map(row => contactIn('server', row)))
+  return [...known, ...serversAt(hasMore ? fed : []).filter(answers)]
+}
+
+function fedBy(primary: Server | null): Contact<'server'>[] {
+  return primary?.info?.replicas.map(({ host, port }) => ({ kind: 'server', host, port })) ?? []
 }
 
 /** Only the sentinels still know of it, until they find it down. No job has to reach it. */
 function hasLeft(server: Server, primary: Server | null, record: DeploymentRecord | null): boolean {
   if (record === null || server === primary || answers(server) || 'isRefusal' in server.answer) return false
-  const fed = listedReplicas(primary?.fields ?? {}).map(row => contactIn('server', row))
-  return entryOf([...record.members, ...fed], server) === undefined
+  return entryOf([...record.members, ...fedBy(primary)], server) === undefined
 }
 
 function proxiesOf(views: readonly View[], record: DeploymentRecord | null): ProxyMember[] {
@@ -249,7 +252,7 @@ function proxiesOf(views: readonly View[], record: DeploymentRecord | null): Pro
   const heard = PROXY_STATES.flatMap(state => rows.filter(row => row.state === state))
   const listed = record?.members.filter(({ kind }) => kind === 'proxy') ?? []
   return distinct([
-    ...heard.map(row => ({ ...unheard(contactIn('proxy', row)), answer: row, fields: row })),
+    ...heard.map(row => ({ ...unheard(contactIn('proxy', row)), answer: row, row })),
     ...listed.map(entry => unheard({ ...entry, kind: 'proxy' }, new Mistake('No sentinel tells of it.'))),
   ])
 }

@@ -180,15 +180,14 @@ class Crawl {
   }
 
   async deployment(): Promise<Deployment> {
-    const isOfCluster = ({ where, fields }: Member) =>
-      fields?.cluster_enabled === '1' || beforeShards(where, fields)
+    const isOfCluster = ({ where, info }: Member) => info?.isCluster || beforeShards(where, info)
     return (await this.named()).some(isOfCluster) ? this.cluster() : this.site()
   }
 
   /** A job must not reach a deployment whose record its target merely has. */
   async site(): Promise<Site> {
     const [site, named] = [await this.assembled(), await this.named()]
-    const [proxy] = named.flatMap(({ where, fields }) => beforeShards(where, fields) ?? [])
+    const [proxy] = named.flatMap(({ where, info }) => beforeShards(where, info) ?? [])
     if (proxy !== undefined) throw proxy
     // A job that gives the servers itself, such as a founding, must hear of any other holder of the record.
     const areGiven = this.scope.seeds?.some(({ kind }) => kind === 'server')

@@ -63,9 +63,9 @@ export async function exercise(
 
 async function evictsSince(op: Operation, before: Deployment): Promise<boolean> {
   const now = await attempt(op.survey())
-  const counts = new Map(serversOf(before).map(({ fields }) => [fields?.run_id, fields?.evicted_keys]))
+  const counts = new Map(serversOf(before).map(({ info }) => [info?.runId, info?.memory.evictedKeys]))
   return (now instanceof Mistake ? [] : serversOf(now)).some(
-    ({ fields }) => Number(fields?.evicted_keys) > Number(counts.get(fields?.run_id) ?? 0),
+    ({ info }) => info !== null && info.memory.evictedKeys > (counts.get(info.runId) ?? 0),
   )
 }
 

@@ -37,7 +37,7 @@ export function hasHandover(deployment: Deployment): boolean {
 function heirsIn(shard: ClusterShard): ClusterNode[] {
   const barred = shard.record?.members.filter(each => !isVoter(each) || each.drained) ?? []
   const isFit = (node: ClusterNode): boolean =>
-    answers(node) && node.fields!.slave_priority !== '0' && !barred.some(({ id }) => id === node.memberId)
+    answers(node) && node.info!.priority !== 0 && !barred.some(({ id }) => id === node.memberId)
   return hasSlots(shard) ? shard.replicas.filter(isFit) : []
 }
 

@@ -100,9 +100,7 @@ async function leadsToPrimary(op: Operation, deployment: Deployment, address: Ad
 
 async function announcedUrls(op: Operation, deployment: Deployment): Promise<string[]> {
   if (!deployment.isCluster)
-    return deployment.proxies.flatMap(({ fields, where }) =>
-      fields?.state === 'ok' ? (fields.url ?? where) : [],
-    )
+    return deployment.proxies.flatMap(({ row, where }) => (row?.state === 'ok' ? (row.url ?? where) : []))
   return (await proxiesAt(op.connections, deployment.nodes))
     .filter(({ state, isWatching, isDrained }) => state === 'ok' && isWatching && !isDrained)
     .map(proxy => proxy.url ?? addressOfProxy(proxy))

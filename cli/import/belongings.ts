@@ -8,7 +8,7 @@ import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { comparable } from '../../shared/acl/words.ts'
 import { readable } from '../../shared/bytes/text.ts'
-import { isOurs, parsePairs } from '../tools/connect/fields.ts'
+import { parsePairs } from '../../shared/health/fields.ts'
 import { errorIn, listIn } from '../tools/connect/values.ts'
 import { sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
@@ -38,7 +38,7 @@ export class Belongings {
   static async of(route: Route): Promise<Belongings> {
     const { destinations, flags, source, sourceInfos, target } = route
     const chosen = new Belongings()
-    if (flags.users === false || !isOurs(sourceInfos[0]!) || !isOurs(destinations[0]!.before)) return chosen
+    if (flags.users === false || !sourceInfos[0]!.isOurs || !destinations[0]!.before.isOurs) return chosen
     const [there, here] = [await settingsOf(source), await settingsOf(target)]
     const [users, present] = [await usersOf(source), await usersOf(target)]
     const refusal = [there, here, users, present].find(each => typeof each === 'string')
@@ -119,7 +119,7 @@ export class Belongings {
 
   /** With `--merge` the target serves others too, whose keys an eviction policy would put at risk. */
   private async chooseSettings(there: Values, here: Values, { flags, target }: Route): Promise<void> {
-    const bytes = Math.max(...(await target.infos('memory')).map(info => Number(info.used_memory)))
+    const bytes = Math.max(...(await target.infos('memory')).map(info => info.memory.used))
     const contents = () => ({ bytes, databases: 1 })
     const setup = new Setup(here)
     for (const [name, usual] of defaultSettings()) {

@@ -7,7 +7,6 @@ import {
 } from '../../server/persistence/commands/chunk-commands.ts'
 import { TYPE_MODULE_2, typeName } from '../../server/rdb/rdb-format.ts'
 import { slotOfName } from '../../shared/bytes/key-slot.ts'
-import { isOurs } from '../tools/connect/fields.ts'
 import { TOO_LARGE } from '../tools/connect/values.ts'
 import { Builder } from './builder.ts'
 import { KeyTask } from './key-task.ts'
@@ -27,7 +26,7 @@ export class Copy extends KeyTask {
     const batch = new Batch(route.target, this.db)
     const rest: string[] = []
     const pairs = ['MSET']
-    const isPeer = !isOurs(route.destinations[0]!.before)
+    const isPeer = !route.destinations[0]!.before.isOurs
     for (const value of values) {
       const { key, form, data, expiry } = value
       if (form === 'unread' || (isPeer && mayHaveEdges(value))) rest.push(key)

@@ -13,7 +13,7 @@ export function commandsFor({ source, dumps, usesMget }: Route, type: string): n
 /** @param commands to read all `keys` once */
 export function costLines(route: Route, replicates: boolean, keys: number, commands: number): string[] {
   const { source, sourceInfos } = route
-  const bytes = sourceInfos.reduce((sum, info) => sum + Number(info.used_memory_dataset), 0)
+  const bytes = sourceInfos.reduce((sum, info) => sum + info.memory.dataset, 0)
   const comparison = commands + (source.isCluster ? keys : 0)
   const snapshot = 'a snapshot of each primary, for which Redis and Valkey fork'
   return [
@@ -29,7 +29,7 @@ export function costLines(route: Route, replicates: boolean, keys: number, comma
 }
 
 export function memoryWarnings({ source, sourceInfos, portions }: Route): string[] {
-  const policy = sourceInfos[0]!.maxmemory_policy ?? ''
+  const policy = sourceInfos[0]!.memory.policy ?? ''
   const effect = policy === 'noeviction' ? 'which writers may lack' : 'for which it evicts keys'
   const lines: string[] = []
   if (portions.isFull)

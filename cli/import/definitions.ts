@@ -1,6 +1,6 @@
 /** What a server holds beside its keys: libraries of functions, and search indexes. */
 import { readable } from '../../shared/bytes/text.ts'
-import { linesOf } from '../tools/connect/fields.ts'
+import { indexNamesIn } from '../deployment/info.ts'
 import { errorIn, listIn, pairsIn, type Value } from '../tools/connect/values.ts'
 import { sentence } from '../tools/failure.ts'
 import type { StoredIndex } from '../tools/restore/indexes.ts'
@@ -18,9 +18,9 @@ export class Unlisted {
   readonly isHarmless: boolean
 
   /** @param number how many its INFO counts */
-  constructor(error: string, number?: string, advice = '') {
+  constructor(error: string, number: number | null = null, advice = '') {
     this.why = brief(error) + advice
-    this.isHarmless = isLasting(error) && !(Number(number) > 0)
+    this.isHarmless = isLasting(error) && !number
   }
 }
 
@@ -34,11 +34,11 @@ async function lacks(side: Side, command: string): Promise<boolean> {
 }
 
 export async function librariesOf(side: Side, shard: number): Promise<Recipes | Unlisted> {
-  const number = (await side.info(shard, 'memory')).number_of_libraries
-  if (number === '0') return new Map()
+  const number = (await side.info(shard, 'memory')).libraries
+  if (number === 0) return new Map()
   const reply = await side.probe(shard, 'FUNCTION', 'LIST', 'WITHCODE')
   const error = errorIn(reply)
-  if (error !== null && !(number === undefined && isLacking(error) && (await lacks(side, 'FCALL'))))
+  if (error !== null && !(number === null && isLacking(error) && (await lacks(side, 'FCALL'))))
     return new Unlisted(error, number)
   const libraries = listIn<Value>(reply).map(pairsIn)
   return new Map(
@@ -55,10 +55,10 @@ async function indexNames(side: Side): Promise<string[] | Unlisted> {
   const error = errorIn(reply)
   if (error === null) return listIn(reply)
   const info = await side.info(0, 'search')
-  const number = info.search_number_of_indexes ?? (await side.info(0, 'modules')).search_number_of_indexes
-  const rows = linesOf(info, /^search_index_(.*)$/).filter(([, { docs }]) => docs !== undefined)
-  if (rows.length === Number(number)) return rows.map(([name]) => decodeURIComponent(name))
-  if (number === undefined && isLacking(error) && (await lacks(side, 'FT.INFO'))) return []
+  const number = info.indexes ?? (await side.info(0, 'modules')).indexes
+  const names = indexNamesIn(info)
+  if (names.length === number) return names
+  if (number === null && isLacking(error) && (await lacks(side, 'FT.INFO'))) return []
   return new Unlisted(error, number, error.startsWith('NOPERM') ? '; give the user +FT._LIST' : '')
 }
 
@@ -69,7 +69,7 @@ export async function indexesOf(side: Side): Promise<Recipes | Unlisted> {
   for (const name of names) {
     const info = await side.probe(0, 'FT.INFO', name)
     const synonyms = await side.probe(0, 'FT.SYNDUMP', name)
-    if (errorIn(info) !== null) return new Unlisted(errorIn(info)!, `${names.length}`)
+    if (errorIn(info) !== null) return new Unlisted(errorIn(info)!, names.length)
     const error = errorIn(synonyms)
     if (error !== null && !isLasting(error)) return new Unlisted(error)
     const updates = Object.entries(pairsIn(synonyms)).flatMap(([word, groups]) =>

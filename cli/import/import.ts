@@ -6,10 +6,10 @@
  */
 
 import { timeText } from '../backups/times.ts'
+import type { Info } from '../deployment/info.ts'
 import { nowMs, sleep, wallMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { until } from '../operation/patience.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 import { readCertainTarget } from '../tools/connect/target.ts'
 import { attempt, exitCodes } from '../tools/failure.ts'
 import { count, print, warn } from '../tools/output.ts'
@@ -72,7 +72,7 @@ class Import {
   private hasFollowed = false
   private disturbances = 0
   private deleted = 0
-  private firstInfos: Fields[] = []
+  private firstInfos: Info[] = []
   private announced: string | null = null
   /** Until `--replace` has deleted the target's own keys, their number says nothing about the source. */
   private copiedMax = Infinity

@@ -1,6 +1,5 @@
 /** What applications may rely on, and what an import neither copies nor compares. */
 import { readable } from '../../shared/bytes/text.ts'
-import { isOurs } from '../tools/connect/fields.ts'
 import { listIn } from '../tools/connect/values.ts'
 import { count, size } from '../tools/output.ts'
 import type { Belongings } from './belongings.ts'
@@ -23,7 +22,7 @@ export async function leftBehind(route: Route, belongings: Belongings): Promise<
   if (users.length === 0) unknown.push('users')
   if (lacked.length > 0) {
     const lacks = present.length > 0 ? 'lacks' : 'may lack'
-    const how = isOurs(to) ? '"holdfast user set <name> <rules>"' : 'ACL SETUSER'
+    const how = to.isOurs ? '"holdfast user set <name> <rules>"' : 'ACL SETUSER'
     lines.push(`The target ${lacks} ${count(lacked.length, 'user')} (${names}); ${how} makes one.`)
   }
   const compare = (name: string, there: string | undefined, here: string | undefined): void => {
@@ -33,14 +32,14 @@ export async function leftBehind(route: Route, belongings: Belongings): Promise<
     else if (there !== '' && letters(there) !== letters(here ?? ''))
       lines.push(
         `${name} is ${there} at the source, and ${(here ?? 'unknown') || 'empty'} at the target; ` +
-          `"${isOurs(to) ? 'holdfast config set' : 'CONFIG SET'} ${name} ${there}" sets it.`,
+          `"${to.isOurs ? 'holdfast config set' : 'CONFIG SET'} ${name} ${there}" sets it.`,
       )
   }
   const eventsOf = async (side: Side) => listIn(await side.probe(0, 'CONFIG', 'GET', EVENTS))[1]
-  compare('maxmemory-policy', from.maxmemory_policy, to.maxmemory_policy)
+  compare('maxmemory-policy', from.memory.policy, to.memory.policy)
   compare(EVENTS, route.portions.isFull ? undefined : await eventsOf(source), await eventsOf(target))
-  if (Number(from.maxmemory) > 0 && to.maxmemory === '0')
-    lines.push(`maxmemory is ${size(Number(from.maxmemory))} at the source, and the target has no limit.`)
+  if (from.memory.max > 0 && to.memory.max === 0)
+    lines.push(`maxmemory is ${size(from.memory.max)} at the source, and the target has no limit.`)
   if (unknown.length > 0) lines.push(`Unknown, so check them at the source: ${unknown.join(', ')}.`)
   return [belongings.heading, ...[...belongings.notes, ...lines].map(line => `  ${line}`)]
 }

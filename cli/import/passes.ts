@@ -1,8 +1,8 @@
 /** Walks over all keys of a side: to copy them, to find those that only the target has, or to compare. */
 
+import type { Info } from '../deployment/info.ts'
 import { sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 import { errorIn, pairsIn } from '../tools/connect/values.ts'
 import { KeysByType } from '../tools/keys-by-type.ts'
 import { count } from '../tools/output.ts'
@@ -116,7 +116,7 @@ export class Outcome {
   /** Whether it has evicted keys that the target may still have. */
   isEvicting = false
   /** Its INFO at the end. */
-  infos: Fields[] = []
+  infos: Info[] = []
   /** How many keys it counts beyond those that SCAN has named. */
   unseen = 0
   /** The least that the target lacks at the end, if no fault explains that. */
@@ -178,7 +178,7 @@ export async function reconcile(route: Route, definitions: Definitions, isFirst:
 }
 
 /** An eviction counts as no write, and no scan of the source finds it. The tool's reads may cause one. */
-async function deleteLateStrays(route: Route, before: Fields[], outcome: Outcome): Promise<void> {
+async function deleteLateStrays(route: Route, before: Info[], outcome: Outcome): Promise<void> {
   const { source, target, flags } = route
   const hasMore = !flags.merge && (await countKeys(route, target)) > (await countKeys(route, source))
   for (let [walks, last] = [0, before]; ; walks++, last = outcome.infos) {
@@ -204,38 +204,37 @@ async function lastingKeys({ source, origin }: Route): Promise<number | null> {
   const lines = await source.keyspace()
   if (lines === null) return null
   let sum = 0
-  for (const [db, { keys, expires, subexpiry, keys_with_volatile_items }] of lines)
-    if ((origin.db ?? Number(db)) === Number(db))
-      sum += Number(keys) - Number(expires) - Number(subexpiry ?? keys_with_volatile_items ?? 0)
+  for (const { db, keys, expiring, withExpiringFields } of lines)
+    if ((origin.db ?? db) === db) sum += keys - expiring - (withExpiringFields ?? 0)
   return sum
 }
 
-export function evictedBetween(before: readonly Fields[], after: readonly Fields[]): number {
-  return after.reduce((sum, { run_id, evicted_keys }, shard) => {
+export function evictedBetween(before: readonly Info[], after: readonly Info[]): number {
+  return after.reduce((sum, { runId, memory }, shard) => {
     const old = before[shard]
-    return sum + (run_id === old?.run_id ? Number(evicted_keys) - Number(old?.evicted_keys) || 0 : 0)
+    return sum + (old && runId === old.runId ? memory.evictedKeys - old.memory.evictedKeys || 0 : 0)
   }, 0)
 }
 
-export function countsWrites(infos: readonly Fields[]): boolean {
+export function countsWrites(infos: readonly Info[]): boolean {
   return wasWritten(infos, infos) !== null
 }
 
 /** Between two replies of each shard to INFO; null if they do not tell. */
-export function wasWritten(before: readonly Fields[], after: readonly Fields[]): boolean | null {
+export function wasWritten(before: readonly Info[], after: readonly Info[]): boolean | null {
   const written = after.map((info, shard) => wasShardWritten(before[shard]!, info))
   return written.includes(true) || (written.includes(null) ? null : false)
 }
 
 /** A primary does not count expired keys as changes, but a replica does. A save lowers the count. */
-function wasShardWritten(before: Fields, after: Fields): boolean | null {
-  const changes = Number(after.rdb_changes_since_last_save) - Number(before.rdb_changes_since_last_save)
-  if (changes > 0 && after.role === 'master') return true
+function wasShardWritten(before: Info, after: Info): boolean | null {
+  const changes = after.files.unsavedChanges - before.files.unsavedChanges
+  if (changes > 0 && after.role === 'primary') return true
   // A service may show a constant 0.
-  const counts = Number(after.rdb_changes_since_last_save) > 0
+  const counts = after.files.unsavedChanges > 0
   return counts && countersOf(before) === countersOf(after) ? false : null
 }
 
-function countersOf(info: Fields): string {
-  return `${info.rdb_changes_since_last_save} ${info.rdb_saves} ${info.rdb_last_save_time}`
+function countersOf({ files }: Info): string {
+  return `${files.unsavedChanges} ${files.lastSave}`
 }

@@ -2,7 +2,8 @@
  * How much is asked of the source at a time. Requests and replies count towards its maxmemory, so a full
  * source evicts keys for them, or refuses the writes of its clients.
  */
-import type { Fields } from '../tools/connect/fields.ts'
+
+import type { Info } from '../deployment/info.ts'
 
 const KIB = 1024
 export const BATCH_KEYS = 1000
@@ -32,20 +33,19 @@ export interface Portions {
 }
 
 /** Below the maxmemory; NaN if the server does not tell. */
-export function freeBytes({ maxmemory, used_memory, mem_not_counted_for_evict = '0' }: Fields): number {
-  if (maxmemory === '0') return Infinity
-  return Number(maxmemory) - Number(used_memory) + Number(mem_not_counted_for_evict)
+export function freeBytes({ memory }: Info): number {
+  return memory.max === 0 ? Infinity : memory.max - memory.counted
 }
 
 const within = (least: number, n: number, most: number): number =>
   Math.max(least, Math.min(Math.floor(n), most))
 
 /** @param keyCount for a guess at the size of a source that does not tell it, and may be full */
-export function portionsFor(infos: readonly Fields[], keyCount: number): Portions {
+export function portionsFor(infos: readonly Info[], keyCount: number): Portions {
   const rooms = infos.map(info =>
     Number.isNaN(freeBytes(info))
-      ? Math.max(64 * KIB, SHARE.full * (Number(info.used_memory) || keyCount * KIB || 0))
-      : Math.max(SHARE.free * freeBytes(info), SHARE.full * Number(info.maxmemory)),
+      ? Math.max(64 * KIB, SHARE.full * (info.memory.used || keyCount * KIB || 0))
+      : Math.max(SHARE.free * freeBytes(info), SHARE.full * info.memory.max),
   )
   const room = Math.min(...rooms)
   const batches = within(1, room / PIECE_BYTES, BATCHES)

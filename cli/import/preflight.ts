@@ -1,7 +1,6 @@
 /** What is found out before the first write, and the dry run, which ends there. */
 import { storedForm } from '../../server/search/stored.ts'
 import { Mistake } from '../mistake.ts'
-import { isOurs } from '../tools/connect/fields.ts'
 import { errorIn } from '../tools/connect/values.ts'
 import { attempt, exitCodes, sentence } from '../tools/failure.ts'
 import { count, print, size, warn } from '../tools/output.ts'
@@ -39,7 +38,7 @@ export async function holdingsOf({ destinations, target, origin }: Route): Promi
 export async function expectDirection(route: Route): Promise<number> {
   const { source, target, flags, sourceInfos, destinations } = route
   const [from, to] = [await countKeys(route, source), await countKeys(route, target)]
-  const isWayBack = isOurs(sourceInfos[0]!) && !isOurs(destinations[0]!.before)
+  const isWayBack = sourceInfos[0]!.isOurs && !destinations[0]!.before.isOurs
   if (2 * from < to && (from === 0 || (isWayBack && !flags.merge)))
     throw new Mistake(
       `The target ${target.where} holds ${count(to, 'key')}; the source ${source.where} has ${from}. Are ` +
@@ -68,7 +67,7 @@ export async function expectFit(route: Route): Promise<void> {
   const refusal = errorIn(await source.ask(0, origin.db ?? 0, 'SCAN', '0', 'COUNT', '1'))
   if (refusal !== null) throw new Mistake(sentence(`The source refused SCAN: ${brief(refusal)}`))
   // Holdfast lists only the keys that the login may use, where Redis lists all and then refuses to read them.
-  const probe = isOurs(sourceInfos[0]!) ? errorIn(await source.ask(0, origin.db ?? 0, 'TYPE', '')) : null
+  const probe = sourceInfos[0]!.isOurs ? errorIn(await source.ask(0, origin.db ?? 0, 'TYPE', '')) : null
   if (probe?.startsWith('NOPERM No permissions to access a key'))
     warn("The source's user may read only some keys. The others are neither listed nor compared.")
   for (const db of await route.databases(source))
@@ -88,8 +87,8 @@ export async function expectFit(route: Route): Promise<void> {
       `The target's clock is ${seconds} s ${how} the source's, so keys and fields expire that much ${when}.`,
     )
   }
-  const needed = sourceInfos.reduce((sum, info) => sum + Number(info.used_memory_dataset), 0)
-  const room = destinations.reduce((sum, { before }) => sum + (Number(before.maxmemory) || Infinity), 0)
+  const needed = sourceInfos.reduce((sum, info) => sum + info.memory.dataset, 0)
+  const room = destinations.reduce((sum, { before }) => sum + (before.memory.max || Infinity), 0)
   if (needed > room && others.length === 0)
     warn(`The data takes ${size(needed)} at the source, and the target's maxmemory is ${size(room)}.`)
 }
@@ -99,9 +98,7 @@ export async function mayReplicate(route: Route): Promise<boolean> {
   if ((flags.method ?? 'replication') !== 'replication') return false
   // The first replica makes a server keep a backlog, which counts towards its maxmemory.
   const mayHarm = sourceInfos.some(
-    info =>
-      info.role === undefined ||
-      (info.repl_backlog_active !== '1' && freeBytes(info) < 2 * Number(info.repl_backlog_size)),
+    info => info.role === null || (!info.hasBacklog && freeBytes(info) < 2 * info.backlogSize),
   )
   if (mayHarm && flags.method === undefined) {
     if (!flags.quiet)

@@ -45,7 +45,7 @@ export class ShutdownWatch {
       await sleep(this.isReceiving ? WATCH_MS.snapshot : WATCH_MS.log, null, { ref: false })
       if (!this.isReceiving && !this.isSuspected) continue
       this.isSuspected = false
-      if ((await asker.textOf('INFO', 'server')).includes('shutdown_in_milliseconds:')) return
+      if ((await asker.infoIfAllowed('server')).isShuttingDown) return
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Both sides of an import, connected, and the means that they allow. A disturbance ends it. */
 import { randomUUID } from 'node:crypto'
+import type { Info } from '../deployment/info.ts'
 import { Mistake } from '../mistake.ts'
-import { type Fields, listedReplicas } from '../tools/connect/fields.ts'
 import { errorIn, type Value } from '../tools/connect/values.ts'
 import { sentence } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
@@ -28,7 +28,7 @@ export class Route implements Disposable {
   source!: Side
   target!: Side
   portions!: Portions
-  sourceInfos: Fields[] = []
+  sourceInfos: Info[] = []
   /** Whether values travel as payloads of DUMP. */
   dumps = false
   countsEntries = false
@@ -63,7 +63,7 @@ export class Route implements Disposable {
     const replies = await this.source.askAll('CLIENT', 'NO-TOUCH', 'ON')
     this.source.can.spareAccessTimes = replies.every(reply => reply === 'OK')
     this.sourceInfos = await this.source.infos()
-    if (this.sourceInfos.some(info => info.shutdown_in_milliseconds !== undefined))
+    if (this.sourceInfos.some(info => info.isShuttingDown))
       throw new Disturbed('The source is shutting down.')
     await this.apportion(this.sourceInfos)
     await this.expectTwoSides()
@@ -72,9 +72,9 @@ export class Route implements Disposable {
     this.countsEntries = this.source.major >= 7 && this.target.major >= 7
   }
 
-  async apportion(infos: readonly Fields[]): Promise<void> {
+  async apportion(infos: readonly Info[]): Promise<void> {
     const { source } = this
-    const tellsSize = infos.every(info => info.used_memory !== undefined)
+    const tellsSize = infos.every(info => !Number.isNaN(info.memory.used))
     this.portions = portionsFor(infos, tellsSize ? 0 : await source.keyCount(await this.databases(source)))
   }
 
@@ -110,9 +110,7 @@ export class Route implements Disposable {
     if (this.unconfirmedBytes > AHEAD_BYTES) {
       this.unconfirmedBytes = 0
       for (const [shard, info] of (await this.expectNoEvictions()).entries()) {
-        const replicas = listedReplicas(info).filter(
-          ({ state, lag }) => state === 'online' && Number(lag) < 5,
-        )
+        const replicas = info.replicas.filter(({ isOnline, lagSeconds }) => isOnline && lagSeconds < 5)
         const waitMs = Math.ceil(this.finder.target.patienceMs / 2)
         if (replicas.length > 0) await this.target.ask(shard, 0, 'WAIT', `${replicas.length}`, `${waitMs}`)
       }
@@ -131,13 +129,13 @@ export class Route implements Disposable {
     for (const { session } of this.destinations) session.close()
   }
 
-  private async expectNoEvictions(): Promise<Fields[]> {
+  private async expectNoEvictions(): Promise<Info[]> {
     const infos = await this.target.infos()
     for (const [shard, { before, session }] of this.destinations.entries()) {
-      const { run_id, role, evicted_keys } = infos[shard]!
-      if (run_id !== before.run_id || role !== 'master')
+      const { runId, role, memory } = infos[shard]!
+      if (runId !== before.runId || role !== 'primary')
         throw new Disturbed(`The target at ${session.where} has another primary.`)
-      const evicted = Number(evicted_keys) - Number(before.evicted_keys)
+      const evicted = memory.evictedKeys - before.memory.evictedKeys
       if (evicted > 0)
         throw new Mistake(`${session.where} has evicted ${count(evicted, 'key')}; raise its maxmemory.`)
     }
@@ -147,10 +145,10 @@ export class Route implements Disposable {
   /** Addresses do not tell: a proxy, a sentinel and a replica all lead to the same data. */
   private async expectTwoSides(): Promise<void> {
     const name = `holdfast-import-${randomUUID()}`
-    const ids = new Set(this.sourceInfos.flatMap(info => [info.run_id, info.master_replid]).filter(Boolean))
+    const ids = new Set(this.sourceInfos.flatMap(info => [info.runId, info.replicationId]).filter(Boolean))
     if (ids.size === 0) await this.source.askAll('CLIENT', 'SETNAME', name)
     const isSame =
-      this.destinations.some(({ before }) => ids.has(before.run_id) || ids.has(before.master_replid)) ||
+      this.destinations.some(({ before }) => ids.has(before.runId) || ids.has(before.replicationId)) ||
       this.source.where === this.target.where ||
       (ids.size === 0 && String(await this.target.askAll('CLIENT', 'LIST')).includes(name))
     if (isSame) throw new Mistake('The source is the target itself, or one of its replicas.')

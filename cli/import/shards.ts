@@ -5,14 +5,15 @@
  */
 
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { addressIn, parsePairs } from '../../shared/health/fields.ts'
 import { addressOf } from '../../shared/io/net/look-up.ts'
 import { Connections } from '../deployment/connections.ts'
+import type { Info } from '../deployment/info.ts'
 import { askSeeds, NotASentinel } from '../deployment/seeds.ts'
 import { BeforeShards, beforeShards, reachPrimary } from '../deployment/shard-proxies.ts'
 import { Mistake } from '../mistake.ts'
 import { expectOwnPrimary } from '../site/refusal.ts'
 import { type Address, addressText } from '../tools/connect/address.ts'
-import { addressIn, type Fields, parseInfo, parsePairs } from '../tools/connect/fields.ts'
 import { choosePrimary, locate } from '../tools/connect/locate.ts'
 import { Declined } from '../tools/connect/questioner.ts'
 import { Session } from '../tools/connect/session.ts'
@@ -84,7 +85,7 @@ export class ShardFinder {
 
   private async ask(session: Session): Promise<Shard[]> {
     const { address, where } = session
-    const info = parseInfo(await session.textOf('INFO', 'cluster'))
+    const info = await session.infoIfAllowed('cluster')
     const proxy = beforeShards(where, info)
     if (proxy !== undefined) return reachPrimary(proxy, this.target, node => this.askNode(node))
     if (await isNode(session, info)) return this.askNode(session)
@@ -115,8 +116,8 @@ export class ShardFinder {
   }
 }
 
-async function isNode(session: Session, { cluster_enabled }: Fields): Promise<boolean> {
-  if (cluster_enabled !== undefined) return cluster_enabled === '1'
+async function isNode(session: Session, { isCluster }: Info): Promise<boolean> {
+  if (isCluster !== null) return isCluster
   if (!((await session.request(['CLUSTER', 'SLOTS'])) instanceof Declined)) return true
   const { mode } = parsePairs(await session.request(['HELLO']))
   return mode ? mode === 'cluster' : (await session.textOf('EXISTS', 'a', 'b')).startsWith('CROSSSLOT')

@@ -1,9 +1,9 @@
 /** The source or the target as one keyspace: a request goes to the shard and the database of its key. */
 import { randomUUID } from 'node:crypto'
 import { SLOT_COUNT, slotOfName } from '../../shared/bytes/key-slot.ts'
+import { type Info, readInfo } from '../deployment/info.ts'
 import { sleep, wallMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
-import { type Fields, linesOf, parseInfo } from '../tools/connect/fields.ts'
 import type { Session } from '../tools/connect/session.ts'
 import { errorIn, listIn, Pipeline, pairsIn, type Value } from '../tools/connect/values.ts'
 import { attempt, sentence } from '../tools/failure.ts'
@@ -89,11 +89,10 @@ export class Side {
     this.can.expireFields = !isLacking(await refusal('HPEXPIRETIME', key))
     this.can.expireMembers = !isLacking(await refusal('SPEXPIRETIME', key))
     const before = wallMs()
-    const { redis_version, server_time_usec } = (await this.infos('server'))[0]!
-    this.major = Number.parseInt(String(redis_version ?? pairsIn(await this.probe(0, 'HELLO')).version), 10)
-    const [seconds, micros] = server_time_usec ? [0, server_time_usec] : listIn(await this.probe(0, 'TIME'))
-    const time = 1e6 * Number(seconds) + Number(micros)
-    const ms = Math.floor(time / 1000)
+    const { redisVersion, timeMs } = (await this.infos('server'))[0]!
+    this.major = Number.parseInt(String(redisVersion ?? pairsIn(await this.probe(0, 'HELLO')).version), 10)
+    const [seconds, micros] = Number.isNaN(timeMs) ? listIn(await this.probe(0, 'TIME')) : []
+    const ms = Math.floor(timeMs || 1000 * Number(seconds) + Number(micros) / 1000)
     // The least difference that explains the answer, however late that came.
     this.aheadMs = ms - Math.min(Math.max(ms, before), wallMs()) || 0
   }
@@ -151,26 +150,26 @@ export class Side {
   }
 
   /** Empty if INFO is refused. */
-  async info(shard: number, ...section: string[]): Promise<Fields> {
+  async info(shard: number, ...section: string[]): Promise<Info> {
     const text = await this.probe(shard, 'INFO', ...section)
-    return parseInfo(typeof text === 'string' ? text : '')
+    return readInfo(typeof text === 'string' ? text : '')
   }
 
-  infos(...section: string[]): Promise<Fields[]> {
+  infos(...section: string[]): Promise<Info[]> {
     return Promise.all(this.sessions.map((_, shard) => this.info(shard, ...section)))
   }
 
-  /** The lines of INFO for the databases of all shards; null if a shard does not tell. */
-  async keyspace(): Promise<[db: string, parts: Fields][] | null> {
+  /** The databases of all shards that have keys; null if a shard does not tell. */
+  async keyspace(): Promise<Info['databases'] | null> {
     const texts = await this.askAll('INFO', 'keyspace')
     if (!texts.every(text => /^(# Keyspace|db\d+:)/m.test(String(text)))) return null
-    return texts.flatMap(text => linesOf(parseInfo(String(text)), /^db(\d+)$/))
+    return texts.flatMap(text => readInfo(String(text)).databases)
   }
 
   /** In these databases; NaN if it does not tell. */
   async keyCount(dbs: readonly number[]): Promise<number> {
     const lines = (await this.keyspace()) ?? []
-    let sum = lines.reduce((sum, [db, { keys }]) => sum + (dbs.includes(Number(db)) ? Number(keys) : 0), 0)
+    let sum = lines.reduce((sum, { db, keys }) => sum + (dbs.includes(db) ? keys : 0), 0)
     for (const db of lines.length > 0 ? [] : dbs)
       for (const shard of this.sessions.keys()) sum += Number(await this.ask(shard, db, 'DBSIZE'))
     return sum
@@ -179,7 +178,7 @@ export class Side {
   /** Those that may have keys. */
   async databases(): Promise<number[]> {
     const lines = await this.keyspace()
-    const found = new Set(lines?.map(([db]) => Number(db)))
+    const found = new Set(lines?.map(({ db }) => db))
     if (found.size > 0) return [...found].sort((a, b) => a - b)
     for (let db = 0; db < DATABASES_MAX; db++) {
       const error = await this.whyNotDatabase(db)
@@ -223,8 +222,9 @@ export class Side {
   /** Whether a hash may have fields that expire. */
   async hasTimedFields(db: number): Promise<boolean> {
     if (!this.can.expireFields) return false
-    const none = /(subexpiry|keys_with_volatile_items)=0/
-    return (await this.infos('keyspace')).some(info => !none.test(info[`db${db}`] ?? ''))
+    const hasNone = ({ databases }: Info): boolean =>
+      databases.some(each => each.db === db && each.withExpiringFields === 0)
+    return !(await this.infos('keyspace')).every(hasNone)
   }
 
   get expiryCommand(): string {

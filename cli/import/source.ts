@@ -122,12 +122,12 @@ export class Source {
     if (String(nodes).includes('->-'))
       throw new Disturbed('A slot of the source is being moved; that has to end first.')
     const infos = await side.infos('replication')
-    if (infos.some(info => info.master_link_status === 'down'))
+    if (infos.some(info => info.link?.isUp === false))
       throw new Disturbed('The source is a replica without a link to its primary, so its data may be old.')
     await side.expectInPlace(this.finder)
     this.doubts = [
       ...(nodes.some(reply => errorIn(reply)) ? ['whether slots are being moved'] : []),
-      ...(!side.isCluster && infos[0]!.role === undefined ? ['whether it is a replica with old data'] : []),
+      ...(!side.isCluster && infos[0]!.role === null ? ['whether it is a replica with old data'] : []),
     ]
   }
 

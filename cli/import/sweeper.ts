@@ -3,8 +3,8 @@
  * copy. The verdict does not rest on it, so without a reason to hurry it is very slow.
  */
 
+import type { Info } from '../deployment/info.ts'
 import { nowMs, sleep } from '../io/ports.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 import { QUIET_MS } from './backlog.ts'
 import { isDraft } from './builder.ts'
 import type { Changes } from './changes.ts'
@@ -25,7 +25,7 @@ export class Sweeper {
   private readonly changes: Changes
   private readonly signal: AbortSignal
   /** From before the last search. */
-  private infos: Fields[]
+  private infos: Info[]
   private pauseMs = PAUSE_MS.first
 
   constructor(route: Route, changes: Changes, signal: AbortSignal) {

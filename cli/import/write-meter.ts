@@ -1,13 +1,14 @@
 /** How many bytes clients write to the source. A notification has only a name, so INFO tells the rest. */
-import type { Fields } from '../tools/connect/fields.ts'
+
+import type { Info } from '../deployment/info.ts'
 import type { Changes } from './changes.ts'
 import type { Side } from './side.ts'
 
 /** So much of each request may be that of a read. */
 const REQUEST_BYTES = 100
 
-const sumOf = (infos: readonly Fields[], name: string): number =>
-  infos.reduce((sum, info) => sum + Number(info[name]), 0)
+const sumOf = (infos: readonly Info[], name: 'offset' | 'commandsRun' | 'bytesReceived'): number =>
+  infos.reduce((sum, info) => sum + info[name], 0)
 
 export class WriteMeter {
   private readonly source: Side
@@ -41,11 +42,11 @@ export class WriteMeter {
   private async total(): Promise<number> {
     const { source } = this
     const logs = this.hasLog === false ? [] : await source.infos('replication')
-    this.hasLog ??= logs.every(info => info.repl_backlog_active === '1')
-    if (this.hasLog) return sumOf(logs, 'master_repl_offset')
+    this.hasLog ??= logs.every(info => info.hasBacklog)
+    if (this.hasLog) return sumOf(logs, 'offset')
     const { sentBytes, commands } = source.traffic
     const stats = await source.infos('stats')
-    const requests = Math.max(0, sumOf(stats, 'total_commands_processed') - commands)
-    return sumOf(stats, 'total_net_input_bytes') - sentBytes - REQUEST_BYTES * requests
+    const requests = Math.max(0, sumOf(stats, 'commandsRun') - commands)
+    return sumOf(stats, 'bytesReceived') - sentBytes - REQUEST_BYTES * requests
   }
 }

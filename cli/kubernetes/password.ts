@@ -4,7 +4,7 @@
  */
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
-import { addressIn, hasFlag, listedReplicas } from '../../shared/health/fields.ts'
+import { addressIn, hasFlag } from '../../shared/health/fields.ts'
 import { answers, isAt, type Member, processesOf, type Site } from '../deployment/model.ts'
 import { surveyOtherSite } from '../deployment/survey.ts'
 import { Mistake } from '../mistake.ts'
@@ -67,8 +67,8 @@ export async function changePassword(env: NodeJS.ProcessEnv): Promise<void> {
 
 /** One that the primary or the sentinels reach is not down, even if this pod gets no answer. */
 function replicasDownIn({ servers: [primary, ...replicas], watch }: Site): Member[] {
-  const rows = [...listedReplicas(primary?.fields ?? {}), ...(watch?.newest.replicas ?? [])]
-  const reached = rows.filter(row => !hasFlag(row, 's_down')).map(addressIn)
+  const rows = (watch?.newest.replicas ?? []).filter(row => !hasFlag(row, 's_down'))
+  const reached = [...(primary?.info?.replicas ?? []), ...rows.map(addressIn)]
   return replicas.filter(
     each => !answers(each) && !(each.answer instanceof Refused) && !reached.some(place => isAt(place, each)),
   )

@@ -63,7 +63,7 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
       await this.startAll()
       // Without a record, sentinels that start earlier learn of the replicas only with their second INFO.
       await this.until('The replicas did not connect', async op => {
-        const connected = Number((await question(op.connections, primary)).fields?.connected_slaves ?? 0)
+        const connected = (await question(op.connections, primary)).info?.followers ?? 0
         return connected >= replicas || `the primary has ${connected}`
       })
     }
@@ -123,7 +123,7 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
         activeAmong([...this.servers, ...this.sentinels]),
       )
       if (site.role === 'candidate') problems.push('the site is taking over')
-      const isFed = site.role === 'standby' && servers.some(({ fields }) => fields?.site_primary)
+      const isFed = site.role === 'standby' && servers.some(({ info }) => info?.site?.primary)
       if (isFed && !servers.every(follows)) problems.push('not all servers follow')
       return problems.length === 0 || problems.join(', ')
     })
@@ -133,7 +133,7 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
     return this.until('The sentinels name no primary', async op => {
       const asked = await Promise.all(activeAmong(this.sentinels).map(each => question(op.connections, each)))
       if (asked.length === 0) return 'none is running'
-      if (!asked.some(({ fields }) => hasOwnPrimary(fields?.['site-role']))) throw new Error(NOT_ACTIVE)
+      if (!asked.some(({ row }) => hasOwnPrimary(row?.['site-role']))) throw new Error(NOT_ACTIVE)
       if (!asked.every(answers)) return 'they do not answer'
       // The leader of a failover keeps the old primary in its row until all replicas follow the new one.
       const told = await Promise.all(
@@ -147,7 +147,7 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
 
   protected async handOver(op: Operation, old: TestNode): Promise<true | string> {
     const [sentinel] = activeAmong(this.sentinels)
-    const row = sentinel && (await question(op.connections, sentinel)).fields
+    const row = sentinel && (await question(op.connections, sentinel)).row
     if (!row) return 'no sentinel answers'
     if (Number(row.port) !== old.port) return true
     if (row.flags === 'master') await op.ask(sentinel!, 'SENTINEL', 'FAILOVER', this.name)

@@ -180,8 +180,8 @@ async function take(
 
 async function prepare(op: Operation, now: Kept, newcomer: Member): Promise<string | null> {
   await refuseUnfit(op, now, newcomer)
-  if (newcomer.fields === null) return silenceOf(newcomer)
-  if (newcomer.deployment === undefined && newcomer.fields.loading !== '1') {
+  if (newcomer.info === null) return silenceOf(newcomer)
+  if (newcomer.deployment === undefined && !newcomer.info.isLoading) {
     await giveId(op, newcomer, now.record.id)
     return `${nameOf(newcomer)} lacks the deployment-id`
   }

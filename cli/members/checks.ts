@@ -78,13 +78,13 @@ export async function checkChange(
 }
 
 export async function refuseUnfit(op: Operation, now: Kept, newcomer: Member): Promise<void> {
-  const { fields, answer } = newcomer
+  const { info, row, answer } = newcomer
   const { id, members } = now.record
   refuseStranger(newcomer, id)
   refuseOutdated(newcomer)
-  if (fields === null || newcomer.kind !== 'server') {
+  if (info === null || newcomer.kind !== 'server') {
     if (isDenial(answer)) throw new Refusal(`${answer.message} ${STALE}`)
-    if (fields?.runid === '' && hasFlag(fields, 's_down') && answers(memberAt(now, primaryOf(newcomer))))
+    if (row?.runid === '' && hasFlag(row, 's_down') && answers(memberAt(now, primaryOf(newcomer))))
       throw new Refusal(
         `${nameOf(newcomer)} cannot reach or log in to ${nameOf(primaryOf(newcomer))}. ${STALE}`,
       )
@@ -93,7 +93,7 @@ export async function refuseUnfit(op: Operation, now: Kept, newcomer: Member): P
   const original = members.find(each => each.id !== undefined && each.id === newcomer.memberId)
   if (now.isStandby && original && !entryOf(members, newcomer)) throw aliasOf(original, newcomer)
   // A former member of a standby has only an older state of the data.
-  if (!now.isStandby || fields.site_role !== 'standby') refuseOtherData(newcomer, now.keeper)
+  if (!now.isStandby || info.site?.role !== 'standby') refuseOtherData(newcomer, now.keeper)
   await refuseLockedOut(op, newcomer, now.keeper, id)
 }
 
@@ -105,7 +105,7 @@ export async function refuseLockedOut(
   id?: string,
 ): Promise<void> {
   if (id && server.deployment === undefined) await refuseWithoutConfig(op, server, `deployment-id ${id}`)
-  if (isFedBy(server, primary) || server.fields!.master_sync_in_progress === '1') return
+  if (isFedBy(server, primary) || server.info!.isInFullSync) return
   const [own, its] = await Promise.all(
     [server, primary].map(async each => (await directivesOf(op, each, 'tls-replication'))['tls-replication']),
   )
@@ -123,8 +123,8 @@ export async function refuseLockedOut(
 
 /** '' unless its last attempt to follow that primary has failed. */
 function linkErrorOf(server: Member, primary: Member): string {
-  const { master_link_error = '', master_sync_in_progress } = server.fields ?? {}
-  return master_sync_in_progress === '0' && isAt(primaryOf(server), primary) ? master_link_error : ''
+  const { link, isInFullSync } = server.info ?? {}
+  return link && !isInFullSync && isAt(link, primary) ? link.error : ''
 }
 
 function isDenial(answer: unknown): answer is Refused {
@@ -154,7 +154,7 @@ function refuseHarm(now: Kept, wanted: Members): void {
     const voters = members
       .filter(isVoter)
       .map(each => heardOf(memberAt(now, each), isUp(each) && !each.drained))
-    return verdictAfter({ primary: now.keeper.fields!, voters })
+    return verdictAfter({ primary: now.keeper.info!.raw, voters })
   }
   const harm = hasSyncSet && harmIn(verdictWith(wanted), verdictWith(present))
   if (harm) throw new Refusal(harmText(harm))
@@ -165,7 +165,7 @@ export function heirsIn(now: Kept, wanted: Members): Server[] {
   const heirs = successorsIn(wanted)
     .filter(situationIn(now).isUp)
     .map(member => memberAt(now, { ...member, kind: 'server' }))
-    .filter(({ fields }) => fields?.slave_priority !== '0')
+    .filter(({ info }) => info?.priority !== 0)
   if (heirs.length > 0) return heirs
   throw new Refusal('every voter that could be the primary has replica-priority 0; raise it on one')
 }

@@ -1,7 +1,9 @@
 /** Brings a running process to where the record can list it: with the ID, and a server with the data. */
 import { isIP } from 'node:net'
+import { parsePairs } from '../../shared/health/fields.ts'
 import {
   answers,
+  generationOf,
   hasData,
   isAt,
   isConfirmed,
@@ -17,7 +19,6 @@ import { askAndSave, replicate } from '../operation/directives.ts'
 import type { Operation } from '../operation/operation.ts'
 import { nameOf, Refusal, silenceOf, troubleOf } from '../operation/refusal.ts'
 import { addressText } from '../tools/connect/address.ts'
-import { isSentinel, keyCount, parsePairs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { count, size } from '../tools/output.ts'
 
@@ -27,24 +28,24 @@ const LAG_BYTES_MAX = 4 << 20
 export function refuseStranger(seen: Member, id: string): void {
   if ((seen.deployment ?? id) !== id)
     throw new Refusal(`${nameOf(seen)} has the deployment-id ${seen.deployment}, and this one is ${id}`)
-  if (isSentinel(seen.fields ?? {})) throw new Refusal(`${addressText(seen)} is a sentinel, not a server`)
+  if (seen.kind === 'server' && seen.info?.isSentinel)
+    throw new Refusal(`${addressText(seen)} is a sentinel, not a server`)
 }
 
 /** A former member has only an older state of the primary's data, unless it has served by itself. */
 export function refuseOtherData(server: Member, primary: Member): void {
   if (!hasData(server) || isFedBy(server, primary)) return
-  const [own, its] = [server.fields!, primary.fields!]
-  const isReplica = own.role !== 'master'
-  if (isReplica && isAt(primaryOf(server), primary) && own.master_lineage_guard !== '1') return
+  const [own, its] = [server.info!, primary.info!]
+  if (own.role !== 'primary' && isAt(primaryOf(server), primary) && !own.guardsLineage) return
   const isFormer =
     server.record !== null &&
     server.record.generation === primary.record?.generation &&
     // Two foundings from the same files agree in ID and generation.
     server.record.members.some(({ id }) => id && primary.record!.members.some(each => each.id === id)) &&
-    Number(own.quorum_generation ?? 0) <= Number(its.quorum_generation ?? Number.POSITIVE_INFINITY)
+    (its.quorum === null || generationOf(server) <= its.quorum.generation)
   if (isFormer && !isConfirmed(server)) return
   throw new Refusal(
-    `${nameOf(server)} has other data (${count(keyCount(own), 'key')}), which it would lose; ` +
+    `${nameOf(server)} has other data (${count(own.keys, 'key')}), which it would lose; ` +
       'if nobody needs that, start it with an empty directory',
   )
 }
@@ -70,15 +71,14 @@ export async function refuseUnresolved(
 }
 
 export async function giveId(op: Operation, seen: Member, id: string): Promise<void> {
-  if (seen.fields === null || seen.deployment !== undefined || seen.isOutdated) return
-  if (seen.kind === 'sentinel') await op.ask(seen, 'SENTINEL', 'SET', seen.fields.name!, 'deployment-id', id)
+  if (!answers(seen) || seen.deployment !== undefined || seen.isOutdated) return
+  if (seen.kind === 'sentinel') await op.ask(seen, 'SENTINEL', 'SET', seen.row!.name!, 'deployment-id', id)
   else await askAndSave(op, seen, 'CONFIG', 'SET', 'deployment-id', id)
 }
 
 /** A sync set passes its mode on. Without one, a server's own mode would count once it is promoted. */
 export async function giveMode(op: Operation, server: Member, primary: Member): Promise<void> {
-  const own = server.fields?.quorum_mode ?? 'no'
-  if (primary.fields!.quorum_mode !== 'no' || own === 'no') return
+  if (primary.info!.quorumMode !== 'no' || (server.info?.quorumMode ?? 'no') === 'no') return
   const failure = await attempt(askAndSave(op, server, 'CONFIG', 'SET', 'quorum-writes', 'no'))
   if (failure !== undefined)
     op.warn(`Put "quorum-writes no" into the file of ${nameOf(server)}, or its promotion changes the mode.`)
@@ -91,18 +91,18 @@ export async function catchUp(
   server: Member,
   primary: Member,
 ): Promise<string | null> {
-  const { fields } = server
+  const { info } = server
   const name = nameOf(server)
-  if (fields === null) return silenceOf(server)
+  if (info === null) return silenceOf(server)
   if (isSameProcess(server, primary)) return null
   // Until it has loaded its files, nobody knows what it would lose.
   const loading = loadingOf(op, server)
   if (loading !== null) return loading
-  if (fields.role === 'master' || !isSameProcess(memberAt(now, primaryOf(server)), primary)) {
+  if (info.role === 'primary' || !isSameProcess(memberAt(now, primaryOf(server)), primary)) {
     refuseOtherData(server, primary)
     await op.order(`${name} follows ${nameOf(primary)}`, () => follow(op, server, primary))
   } else if (isFedBy(server, primary)) {
-    const lag = Number(primary.fields!.master_repl_offset) - Number(fields.slave_repl_offset)
+    const lag = primary.info!.offset - info.appliedOffset
     return lag > LAG_BYTES_MAX ? `${name} is behind (${size(lag)})` : null
   }
   return unlinked(op, server, primary)
@@ -110,24 +110,22 @@ export async function catchUp(
 
 /** A replica that waits for the end of a save shows no progress itself. */
 export function unlinked(op: Operation, server: Member, primary: Member): string {
-  const saved = Number(primary.fields!.current_save_keys_processed)
-  const isAwaited = Object.values(primary.fields!).some(field => field?.includes(',state=wait_bgsave,'))
-  if (isAwaited && saved > 0) op.advance(`${nameOf(primary)} saves`, saved)
+  const { files, isSaveAwaited } = primary.info!
+  if (isSaveAwaited && files.savedKeys > 0) op.advance(`${nameOf(primary)} saves`, files.savedKeys)
   return `${nameOf(server)} has no link to the primary ${addressText(primary)}. ${troubleOf(server)}`
 }
 
 /** Null unless the server is loading data. Its progress renews the patience. */
 export function loadingOf(op: Operation, server: Member): string | null {
   if (!isSyncing(server)) return null
-  const { master_sync_read_bytes, loading_loaded_bytes } = server.fields!
+  const { syncedBytes: read, loadedBytes: loaded } = server.info!
   const name = nameOf(server)
-  const [read, loaded] = [Number(master_sync_read_bytes ?? 0), Number(loading_loaded_bytes ?? 0)]
   op.advance(`${name} reads`, read)
   op.advance(`${name} loads`, loaded)
   return `${name} is loading data (${size(loaded || read)})`
 }
 
 async function follow(op: Operation, server: Member, primary: Member): Promise<void> {
-  if (server.fields!.cluster_enabled !== '1') return replicate(op, server, primary)
+  if (!server.info!.isCluster) return replicate(op, server, primary)
   await op.ask(server, 'CLUSTER', 'REPLICATE', await op.ask<string>(primary, 'CLUSTER', 'MYID'))
 }

@@ -5,10 +5,13 @@ import {
   votersOf,
 } from '../../shared/replication/deployment.ts'
 import {
+  answers,
+  generationOf,
   hasData,
   isAt,
   isConfirmed,
   isSameProcess,
+  isStarting,
   latestIn,
   type Member,
   memberAt,
@@ -79,7 +82,7 @@ export async function found(op: Operation, founding: Founding): Promise<Deployme
 /** No write can have been confirmed under this record, as far as those know who answer. */
 function isUnused({ servers, sentinels }: Shard, { generation }: DeploymentRecord): boolean {
   return (
-    !servers.some(each => hasData(each) || isConfirmed(each) || Number(each.fields?.quorum_generation) > 0) &&
+    !servers.some(each => hasData(each) || isConfirmed(each) || generationOf(each) > 0) &&
     !sentinels.some(({ record }) => record !== null && record.generation >= generation)
   )
 }
@@ -90,22 +93,21 @@ function isAbandoned(now: Shard, record: DeploymentRecord): boolean {
   return (
     record.version === 1 &&
     isUnused(now, record) &&
-    voters.every(voter => memberAt(now, voter).fields?.loading === '0') &&
+    voters.every(voter => memberAt(now, voter).info?.isLoading === false) &&
     voters.some(voter => memberAt(now, voter).memberId !== voter.id)
   )
 }
 
 /** The record has come with a file, and the servers cannot serve under it. */
 function isRestored({ servers, sentinels }: Shard, record: DeploymentRecord): boolean {
-  if (servers.some(({ fields }) => Number(fields?.quorum_generation) > 0 || fields?.loading === '1'))
-    return false
+  if (servers.some(each => generationOf(each) > 0 || each.info?.isLoading)) return false
   if (sentinels.some(({ record: known }) => known?.id === record.id && known.generation > record.generation))
     return true
   const isMember = ({ memberId: id }: Member): boolean =>
     id !== undefined && record.members.some(each => each.id === id)
   return (
     !servers.some(each => isConfirmed(each) || isMember(each)) &&
-    servers.some(({ fields }) => fields?.quorum_state === 'forming')
+    servers.some(({ info }) => info?.quorum?.state === 'forming')
   )
 }
 
@@ -129,7 +131,7 @@ function planOf(
   }
   const primary = wanted ? voters.find(voter => isAt(voter, wanted)) : choosePrimary(now, voters)
   if (primary === undefined) return 'none of the voters is the primary'
-  const servers = seen.filter(({ kind, fields }) => kind === 'server' && fields !== null)
+  const servers = seen.filter(each => each.kind === 'server' && answers(each))
   for (const server of servers) refuseOtherData(server, primary)
   for (const server of servers) refuseOutdated(server)
   const record = {
@@ -144,7 +146,7 @@ function planOf(
     return memberLines(members)
   }
   const take = async (): Promise<string> => {
-    if (primary.fields!.role !== 'master') await replicate(op, primary, null)
+    if (primary.info!.role !== 'primary') await replicate(op, primary, null)
     const lacks = await Promise.all(servers.map(server => catchUp(op, now, server, primary)))
     const lack = lacks.find((each, at) => each !== null && voters.includes(servers[at]!))
     if (lack) return lack
@@ -169,18 +171,18 @@ function planOf(
 /** Those who are silent or still load may know of an earlier founding. */
 function absenceAmong(voters: readonly Member[], all: readonly Member[]): string | null {
   const sentinels = all.filter(({ kind }) => kind === 'sentinel')
-  const silent = sentinels.filter(({ fields }) => fields === null)
+  const silent = sentinels.filter(each => !answers(each))
   const missing = [...voters, ...(2 * silent.length >= sentinels.length ? silent : [])].find(
-    ({ fields }) => fields === null,
+    each => !answers(each),
   )
   if (missing !== undefined) return silenceOf(missing)
-  const loading = all.find(({ fields }) => fields?.loading === '1' && fields.master_sync_in_progress !== '1')
+  const loading = all.find(isStarting)
   return loading === undefined ? null : `${nameOf(loading)} is loading data`
 }
 
 /** A replica is promoted only where there is nothing to lose, and no primary. */
 function choosePrimary({ acting: primary, servers }: Shard, voters: readonly Member[]): Member | undefined {
-  const acting = voters.filter(({ fields }) => fields!.role === 'master')
+  const acting = voters.filter(({ info }) => info!.role === 'primary')
   const named = acting.filter(each => primary !== null && isSameProcess(each, primary))
   if (primary !== null && named.length === 0 && hasData(primary))
     throw new Refusal(`the primary ${addressText(primary)} is not among the voters`)

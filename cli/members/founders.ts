@@ -1,7 +1,8 @@
 /** The first members of a deployment: those that the operator names, or all that its sentinels know. */
+
+import { addressIn } from '../../shared/health/fields.ts'
 import { answerOf } from '../../shared/health/observation.ts'
 import { type DeploymentMember, membersOf } from '../../shared/replication/deployment.ts'
-import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import {
   answers,
   entryOf,
@@ -14,7 +15,6 @@ import {
 import { Mistake } from '../mistake.ts'
 import { Refusal } from '../operation/refusal.ts'
 import { addressText, parsePort } from '../tools/connect/address.ts'
-import { addressIn } from '../tools/connect/fields.ts'
 import { type Name, processesOf } from './names.ts'
 import { proxyState } from './settle.ts'
 import { isVoter } from './steps.ts'
@@ -46,19 +46,19 @@ function allThatRun({ servers, sentinels }: Watch): DeploymentMember[] {
   const naming = 'name the hosts, as in "holdfast members found <host> <host> <host>"'
   const silent = [...servers, ...sentinels].find(({ answer }) => answer instanceof Error)
   if (silent !== undefined) throw new Refusal(`${silent.where} does not answer; start it, or ${naming}`)
-  const primary = answerOf(servers[0]!)!
-  if (primary.deployment_state === 'unfounded')
+  const primary = servers[0]!.info!
+  if (primary.deploymentState === 'unfounded')
     throw new Refusal(`the sentinels of a new deployment may not know all members yet; ${naming}`)
-  const set = listedMembers(primary)
+  const set = primary.quorum?.members ?? []
   const peers = sentinels.flatMap(each => answerOf(each)!.sentinels)
   return [
     ...servers.map((server): DeploymentMember => {
-      const votes = set.length === 0 || set.some(({ id }) => id === answerOf(server)!.quorum_member_id)
+      const votes = set.length === 0 || set.some(({ id }) => id === server.info!.quorum?.memberId)
       return { kind: 'server', ...(server.address as Place), role: votes ? 'voter' : 'learner' }
     }),
     // The operator may have reached one by an address that the others cannot use.
     ...sentinels.map((sentinel): DeploymentMember => {
-      const row = peers.find(({ runid }) => runid === answerOf(sentinel)!.info.run_id)
+      const row = peers.find(({ runid }) => runid === sentinel.info!.runId)
       return { kind: 'sentinel', ...(row === undefined ? (sentinel.address as Place) : addressIn(row)) }
     }),
   ]
@@ -72,7 +72,7 @@ export function survivorsIn(
   now: Shard,
   wanted: string | null,
 ): { members: DeploymentMember[]; primary: Place | undefined } {
-  const isSilent = (member: DeploymentMember): boolean => memberAt(now, member).fields === null
+  const isSilent = (member: DeploymentMember): boolean => !answers(memberAt(now, member))
   const sentinels = membersOf(now.record!, 'sentinel')
   const silent = sentinels.filter(isSilent).map(addressText)
   if (2 * silent.length >= sentinels.length) {

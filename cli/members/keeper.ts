@@ -51,8 +51,8 @@ export function situationIn(now: Kept): Situation {
     present,
     loading,
     primary: present.find(({ id }) => id === keeper.memberId) ?? keeper,
-    hasSyncSet: keeper.fields!.quorum_state === 'leader',
-    minReplicas: minReplicasOf(keeper.fields),
+    hasSyncSet: keeper.info!.quorum?.isLeader === true,
+    minReplicas: minReplicasOf(keeper.info!.raw),
     isUp,
   }
 }

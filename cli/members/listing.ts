@@ -25,7 +25,7 @@ export function listingOf(now: Shard): Listing {
   const stateOf = (member: DeploymentMember): string => {
     if (member.kind === 'proxy') return proxyState(now, member)
     const seen = memberAt(now, member)
-    if (seen.fields === null) return seen.answer instanceof Refused ? 'unknown' : 'down'
+    if (seen.info === null) return seen.answer instanceof Refused ? 'unknown' : 'down'
     if ((seen.deployment ?? record.id) !== record.id) return 'stranger'
     if (member.kind === 'sentinel' || follows(seen)) return 'up'
     if (primary === null || !isFedBy(seen, primary)) return 'unlinked'

@@ -1,6 +1,7 @@
 /** Whether the record has taken effect. Each function returns what is still missing, or null. */
+
+import { hasFlag } from '../../shared/health/fields.ts'
 import { type DeploymentMember, isLater, membersOf, votersOf } from '../../shared/replication/deployment.ts'
-import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import {
   answers,
   type Contact,
@@ -14,12 +15,11 @@ import {
   type Shard,
 } from '../deployment/model.ts'
 import { nameOf } from '../operation/refusal.ts'
-import { hasFlag } from '../tools/connect/fields.ts'
 import type { Edit } from './steps.ts'
 
 export function lackOfPrimary({ acting: primary }: Shard): string {
   if (primary === null) return 'no primary answers; "holdfast status" shows why'
-  return `${nameOf(primary)} has not confirmed the record. ${primary.fields!.quorum_trouble ?? ''}`
+  return `${nameOf(primary)} has not confirmed the record. ${primary.info!.quorum?.trouble ?? ''}`
 }
 
 /** The listed sentinels that answer, and are of this deployment or of none yet. */
@@ -31,7 +31,7 @@ export function sentinelsIn(now: Shard): Sentinel[] {
 export function lackInSentinels(now: Shard, staying: readonly DeploymentMember[]): string | null {
   const lackIn = (sentinel: Member): string | null => {
     if (now.acting !== null && !names(sentinel, now.acting)) return 'names another primary'
-    if (hasFlag(sentinel.fields!, 'failover_in_progress')) return 'runs a failover'
+    if (hasFlag(sentinel.row!, 'failover_in_progress')) return 'runs a failover'
     if (sentinel.isOutdated) return null
     return sentinel.record === null || isLater(now.record!, sentinel.record) ? 'lacks the record' : null
   }
@@ -50,8 +50,9 @@ export function lackInServers(now: Shard): string | null {
   const following = voters.map(voter => memberAt(now, voter)).filter(voter => isFedBy(voter, primary))
   const behind = following.find(voter => voter.record === null || isLater(record, voter.record))
   if (behind !== undefined) return `${nameOf(behind)} lacks the record`
-  if (primary.fields!.quorum_state !== 'leader') return null
-  const set = listedMembers(primary.fields!)
+  const { quorum } = primary.info!
+  if (!quorum?.isLeader) return null
+  const set = quorum.members
   const outside = following.find(
     voter => !set.some(({ id, state }) => id === voter.memberId && state !== 'syncing'),
   )
@@ -63,13 +64,12 @@ export function lackInServers(now: Shard): string | null {
 
 /** As the sentinels hear it. */
 export function proxyState({ proxies }: Shard, proxy: Contact): string {
-  return entryOf(proxies, proxy)?.fields?.state?.replace(/^(ok|drained)$/, 'up') ?? 'down'
+  return entryOf(proxies, proxy)?.row?.state?.replace(/^(ok|drained)$/, 'up') ?? 'down'
 }
 
 /** Proxies are listed without waiting, but one that runs leaves only when those that come are ready. */
 export function lackOfRelief(now: Shard, { act, member }: Edit, coming: readonly Contact[]): string | null {
-  if (act !== 'remove' || member.kind !== 'proxy' || memberAt(now, member).fields?.state === 'down')
-    return null
+  if (act !== 'remove' || member.kind !== 'proxy' || memberAt(now, member).row?.state === 'down') return null
   const awaited = coming.find(proxy => proxyState(now, proxy) !== 'up')
   return awaited ? `${nameOf(member)} stays until the sentinels hear that ${nameOf(awaited)} is ready` : null
 }

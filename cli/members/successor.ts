@@ -1,9 +1,10 @@
 /** `holdfast failover --to`, where the sentinels go by a record and so promote only its voters. */
+
+import { hasFlag } from '../../shared/health/fields.ts'
 import { votersOf } from '../../shared/replication/deployment.ts'
 import { answers, isAt, isFedBy, names, type Sentinel, type Server, type Shard } from '../deployment/model.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { Refusal } from '../operation/refusal.ts'
-import { hasFlag, isOurs } from '../tools/connect/fields.ts'
 import { attempt } from '../tools/failure.ts'
 import { giveId } from './enlist.ts'
 import { sentinelsIn } from './settle.ts'
@@ -15,7 +16,7 @@ import { sentinelsIn } from './settle.ts'
 export function withWayFor(op: Operation, now: Shard, heir: Server, failover: Step): Step {
   const [{ record, acting }, { where }] = [now, heir]
   if (record === null || acting === null || !isFedBy(heir, acting)) return failover
-  if (isOurs(heir.fields!)) {
+  if (heir.info!.isOurs) {
     if (votersOf(record).some(voter => voter.id === heir.memberId || isAt(voter, heir))) return failover
     throw new Refusal(`${where} is no voter; "holdfast members add ${where}" makes it one`)
   }
@@ -39,7 +40,7 @@ export function withWayFor(op: Operation, now: Shard, heir: Server, failover: St
 /** Unless the heir is the primary, or may yet be. Returns whether all have it again. */
 async function restoreId(op: Operation, seeds: Sentinel[], heir: Server, id: string): Promise<boolean> {
   const answering = (await op.site({ seeds, follows: 'nothing' })).sentinels.filter(answers)
-  if (answering.some(each => names(each, heir) || hasFlag(each.fields!, 'failover_in_progress'))) return false
+  if (answering.some(each => names(each, heir) || hasFlag(each.row!, 'failover_in_progress'))) return false
   const failures = await Promise.all(answering.map(each => attempt(giveId(op, each, id))))
   return answering.length === seeds.length && !failures.some(Boolean)
 }

@@ -1,8 +1,9 @@
 /** The choice of the next primary and the order to hand over, for every job that moves a primary. */
 import { describeSkew, skewBetween } from '../../shared/health/clocks.ts'
-import { type Fields, isOurs } from '../../shared/health/fields.ts'
+import type { Fields } from '../../shared/health/fields.ts'
 import { answerOf, type Heard } from '../../shared/health/observation.ts'
 import { harmOfHandover } from '../../shared/health/prospect.ts'
+import { readInfo } from '../deployment/info.ts'
 import { answers, type Sentinel, type Server } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
@@ -27,7 +28,7 @@ export function chooseHeir<S extends Heard<Fields>>(
   candidates: readonly S[],
   waivers: Waivers = {},
 ): S {
-  const priorityOf = (server: S): number => Number(answerOf(server)?.slave_priority ?? 0)
+  const priorityOf = (server: S): number => readInfo(answerOf(server) ?? {}).priority ?? 0
   const ranked = candidates.toSorted((a, b) => priorityOf(a) - priorityOf(b))
   const heir = ranked.find(each => objectionTo(each, primary, waivers) === null)
   if (heir === undefined) throw new Refusal(objectionTo(ranked[0]!, primary, waivers)!)
@@ -53,16 +54,15 @@ export function objectionTo(
 /** How well a sentinel leads a failover. In TILT it would accept the order, and sit on it. */
 export const SKILL = { tilted: 0, plain: 1, coordinates: 2, takesHeir: 3 } as const
 
-export function skillOf(sentinel: Sentinel): number {
-  const { info } = answerOf(sentinel)!
-  if (info.sentinel_tilt === '1') return SKILL.tilted
-  if (isOurs(info)) return SKILL.takesHeir
-  return Number.parseInt(info.valkey_version ?? '', 10) >= 9 ? SKILL.coordinates : SKILL.plain
+export function skillOf({ info }: Sentinel): number {
+  if (info!.isTilted) return SKILL.tilted
+  if (info!.isOurs) return SKILL.takesHeir
+  return Number.parseInt(info!.valkeyVersion ?? '', 10) >= 9 ? SKILL.coordinates : SKILL.plain
 }
 
 /** Those that answer; the most capable of those that are up to date comes first. */
 export function leadersAmong(sentinels: readonly Sentinel[]): Sentinel[] {
-  const epochOf = ({ fields }: Sentinel): number => Number(fields!['config-epoch'])
+  const epochOf = ({ row }: Sentinel): number => Number(row!['config-epoch'])
   return sentinels.filter(answers).sort((a, b) => epochOf(b) - epochOf(a) || skillOf(b) - skillOf(a))
 }
 
@@ -72,11 +72,11 @@ export async function orderHandover(
   heir: Server,
   sentinels: readonly Sentinel[],
 ): Promise<void> {
-  if (heir.fields!.cluster_enabled === '1') return op.ask(heir, 'CLUSTER', 'FAILOVER')
+  if (heir.info!.isCluster) return op.ask(heir, 'CLUSTER', 'FAILOVER')
   let reply: unknown = new Mistake('the sentinels that could lead the failover are down or in TILT')
   for (const leader of leadersAmong(sentinels).filter(each => skillOf(each) !== SKILL.tilted)) {
     reply = await attempt(
-      op.ask(leader, 'SENTINEL', 'FAILOVER', leader.fields!.name!, 'TO', heir.host, heir.port),
+      op.ask(leader, 'SENTINEL', 'FAILOVER', leader.row!.name!, 'TO', heir.host, heir.port),
     )
     if (!(reply instanceof Mistake)) return
   }

@@ -1,8 +1,9 @@
 /** Puts what a survey has found before the verdict on the state after a job (shared/health/prospect.ts). */
 
-import { type Fields, parseInfo } from '../../shared/health/fields.ts'
+import type { Fields } from '../../shared/health/fields.ts'
 import type { Heard } from '../../shared/health/observation.ts'
 import type { Problem } from '../../shared/health/verdict.ts'
+import { type Info, readInfo } from '../deployment/info.ts'
 import { failureOf, type Member, type Server } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { attempt } from '../tools/failure.ts'
@@ -17,26 +18,26 @@ const MEASUREMENT = { waitMs: 1000, pollMs: 20, strict: true }
  */
 export function examined<S extends Server>(op: Operation, servers: readonly S[]): Promise<S[]> {
   const examine = async (server: S): Promise<S> => {
-    if (server.fields?.health_disk_checks === undefined) return server
-    let checks: string | undefined
-    const measured = async (): Promise<Fields | string> => {
-      const health = parseInfo(await op.ask(server, 'INFO', 'health'))
-      checks ??= health.health_disk_checks
-      return health.health_disk_checks === checks ? 'the disk is not measured' : health
+    if (server.info === null || server.info.diskChecks === null) return server
+    let checks: number | null = null
+    const measured = async (): Promise<Info | string> => {
+      const health = await (await op.connections.session(server)).info('health')
+      checks ??= health.diskChecks
+      return health.diskChecks === checks ? 'the disk is not measured' : health
     }
     const health = await attempt(until(measured, MEASUREMENT))
     if (health instanceof Mistake) return server
-    const rest = Object.entries(server.fields).filter(([name]) => !name.startsWith('health_'))
-    const fields = { ...Object.fromEntries(rest), ...health }
-    return { ...server, fields, answer: fields }
+    const rest = Object.entries(server.info.raw).filter(([name]) => !name.startsWith('health_'))
+    const answer = { ...Object.fromEntries(rest), ...health.raw }
+    return { ...server, answer, info: readInfo(answer) }
   }
   return Promise.all(servers.map(examine))
 }
 
 export function heardOf(member: Member, takesPart: boolean): Heard<Fields> {
-  const { where, fields } = member
+  const { where, info, row } = member
   const absence = failureOf(member) ?? new Error(`${where} would take no part.`)
-  return { where, answer: takesPart ? (fields ?? {}) : absence }
+  return { where, answer: takesPart ? (row ?? info?.raw ?? {}) : absence }
 }
 
 /** As the reason of a Refusal. */

@@ -28,9 +28,9 @@ export function silenceOf(member: Member): string {
 }
 
 /** Why a server neither leads nor follows, in sentences; '' if it does not tell. */
-export function troubleOf({ fields }: Member): string {
-  const { site_trouble, quorum_trouble = '', master_sync_refused, master_link_error } = fields ?? {}
-  const ofLink = site_trouble || master_sync_refused || master_link_error || ''
-  const told = [quorum_trouble.includes(ofLink) ? '' : ofLink, quorum_trouble].filter(Boolean)
+export function troubleOf({ info }: Member): string {
+  const ofQuorum = info?.quorum?.trouble ?? ''
+  const ofLink = info?.site?.trouble || info?.link?.refusal || info?.link?.error || ''
+  const told = [ofQuorum.includes(ofLink) ? '' : ofLink, ofQuorum].filter(Boolean)
   return told.length > 0 ? `It says: ${told.join('. Also, ')}` : ''
 }

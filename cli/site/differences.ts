@@ -36,7 +36,7 @@ export function clockDifference(active: Site, standby: Site): string | null {
   const primary = leaderOf(active)
   if (primary === null) return null
   for (const server of answeringIn(standby)) {
-    const skew = skewBetween(server.fields, primary.fields)
+    const skew = skewBetween(server.info!.raw, primary.info!.raw)
     if (skew !== 0) return describeSkew(addressText(server), addressText(primary), skew)
   }
   return null
@@ -56,7 +56,7 @@ async function compare(op: Operation, primary: Member, follower: Member): Promis
   )
   if (!settings.port || !itsSettings.port)
     differences.push({ text: 'the settings cannot be compared without CONFIG', isGrave: false })
-  const used = Number(primary.fields!.used_memory)
+  const { used } = primary.info!.memory
   for (const [name, value] of Object.entries(settings)) {
     const its = itsSettings[name] ?? value
     if (!SHARED_DIRECTIVES.has(name) || its === value) continue

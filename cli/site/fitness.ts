@@ -1,12 +1,12 @@
 /** The checks before two deployments are paired. Each throws a Refusal that names the cause. */
 
+import type { Fields } from '../../shared/health/fields.ts'
 import { hasData, type Member, type Site } from '../deployment/model.ts'
 import { isLoopback } from '../init/plan.ts'
 import { STALE } from '../members/checks.ts'
 import { directivesOf, failureOfCall } from '../operation/directives.ts'
 import type { Operation } from '../operation/operation.ts'
 import { nameOf, Refusal } from '../operation/refusal.ts'
-import { type Fields, keyCount } from '../tools/connect/fields.ts'
 import { attempt, Refused } from '../tools/failure.ts'
 import { count } from '../tools/output.ts'
 import { answeringIn } from './pair.ts'
@@ -35,17 +35,17 @@ function candidatesOf(op: Operation, site: Site): Promise<Candidate[]> {
   return Promise.all(
     answeringIn(site).map(async server => {
       const name = nameOf(server)
-      if (server.fields!.cluster_enabled === '1')
+      if (server.info!.isCluster)
         throw new Refusal(`${name} is a node of a cluster, and only deployments with sentinels can be sites`)
       const known = await attempt(op.ask<unknown[]>(server, 'COMMAND', 'INFO', 'SITE'))
       if (Array.isArray(known) && !known[0])
         throw new Refusal(`${name} runs a release that knows no sites; upgrade it first`)
       const config = await directivesOf(op, server, ...ALIKE, 'quorum-writes', 'appendonly')
-      if ((config['quorum-writes'] ?? server.fields!.quorum_mode) === 'no')
+      if ((config['quorum-writes'] ?? server.info!.quorumMode) === 'no')
         throw new Refusal(
           `${name} has no quorum writes, which sites need; see "holdfast quorum-writes --help"`,
         )
-      if (config.appendonly !== 'yes' && server.fields!.aof_enabled !== '1')
+      if (config.appendonly !== 'yes' && !server.info!.files.hasAof)
         throw new Refusal(`${name} has no append only file, which sites need`)
       return { server, config }
     }),
@@ -53,8 +53,8 @@ function candidatesOf(op: Operation, site: Site): Promise<Candidate[]> {
 }
 
 function refuseData(server: Member): void {
-  if (!hasData(server) && !Number(server.fields!.search_number_of_indexes)) return
-  const keys = keyCount(server.fields!)
+  const { keys, indexes } = server.info!
+  if (!hasData(server) && !indexes) return
   const data = keys > 0 ? count(keys, 'key') : 'functions or indexes'
   throw new Refusal(`a new standby must be empty, and ${nameOf(server)} has ${data}`)
 }

@@ -88,13 +88,13 @@ export function detach(op: Operation, { force }: Waivers): Promise<PairedSite> {
       throw new Refusal(`only the active site can detach the other, and this site ${STANDING[role]}`)
     if (pair.standby === null) return { steps: [], result: site }
     if (primary === null) return `this site has no primary. ${troubleIn(site)}`
-    if (primary.fields!.site_doubt === 'asking') return `this site does not serve yet. ${troubleOf(primary)}`
-    if (!force && isWaiting(primary.fields))
+    if (primary.info!.site?.doubt === 'asking') return `this site does not serve yet. ${troubleOf(primary)}`
+    if (!force && isWaiting(primary))
       throw new Refusal(
         'the other site may have been promoted while this one was down, and both would then serve for ' +
           'good; --force detaches it anyway',
       )
-    if (!force && Number(primary.fields!.site_following) > 0)
+    if (!force && primary.info!.site?.following)
       throw new Refusal(
         'the standby still follows; its proxies would stop serving, and it must be emptied before it ' +
           'can be paired again; --force detaches it anyway',

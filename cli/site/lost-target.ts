@@ -1,6 +1,7 @@
 /** What a replay of lost writes asks the primary that gets them. */
+
+import { readInfo } from '../deployment/info.ts'
 import { Mistake } from '../mistake.ts'
-import { parseInfo } from '../tools/connect/fields.ts'
 import { errorIn, listIn, pairsIn, type Value } from '../tools/connect/values.ts'
 import { sentence } from '../tools/failure.ts'
 import type { Request, Write } from './lost-file.ts'
@@ -54,7 +55,7 @@ export class LostTarget {
     ])
     const error = errorIn(reply)
     if (error === null) return
-    this.isSite = typeof info !== 'string' || parseInfo(info).site_role !== undefined
+    this.isSite = typeof info !== 'string' || readInfo(info).site !== null
     const why = /^ERR unknown/i.test(error) ? 'it runs an earlier release' : error.replace(/^ERR /, '')
     if (this.isSite)
       this.doubt = sentence(`${this.connection.where} cannot tell which keys have changed: ${why}`)

@@ -16,7 +16,6 @@ import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { nameOf, Refusal, silenceOf, troubleOf } from '../operation/refusal.ts'
 import { addressText } from '../tools/connect/address.ts'
-import type { Fields } from '../tools/connect/fields.ts'
 import { Refused } from '../tools/failure.ts'
 
 export interface FoundedSite extends Site {
@@ -80,16 +79,16 @@ export function denialIn(site: Site): Mistake | undefined {
 
 /** Of its sync set. */
 export function leaderOf(site: Site | null | undefined): Server | null {
-  return (site && answeringIn(site).find(({ fields }) => fields!.quorum_state === 'leader')) ?? null
+  return (site && answeringIn(site).find(({ info }) => info!.quorum?.isLeader)) ?? null
 }
 
-/** Whether the primary among them has restarted with its site, and cannot tell if it may serve. */
-export function isWaiting(...servers: readonly (Fields | null | undefined)[]): boolean {
-  return servers.some(fields => fields?.site_doubt === 'unanswered')
+/** Whether it is a primary that has restarted with its site, and cannot tell if it may serve. */
+export function isWaiting(server: Member | null): boolean {
+  return server?.info?.site?.doubt === 'unanswered'
 }
 
-export function follows({ fields }: Pick<Member, 'fields'>): boolean {
-  return fields?.site_role === 'standby' && fields.master_link_status === 'up'
+export function follows({ info }: Pick<Member, 'info'>): boolean {
+  return info?.site?.role === 'standby' && info.link?.isUp === true
 }
 
 export function mostVoters(site: FoundedSite, are: (server: Server) => boolean): boolean {

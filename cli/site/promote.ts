@@ -2,7 +2,7 @@
 import { roughly } from '../../shared/health/words.ts'
 import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { timeText } from '../backups/times.ts'
-import { answers, entryOf, type Member, type Server } from '../deployment/model.ts'
+import { answers, entryOf, isStarting, type Member, type Server } from '../deployment/model.ts'
 import { wallMs } from '../io/ports.ts'
 import { loadingOf } from '../members/enlist.ts'
 import { isVoter } from '../members/steps.ts'
@@ -52,14 +52,15 @@ export function promote(op: Operation, { force, minority }: Consent): Promise<Pa
   }
   const plan = (site: PairedSite): Plan<PairedSite> | string => {
     const primary = leaderOf(site)
-    if (site.role === 'active' && !isWaiting(primary?.fields)) {
-      if (primary !== null && !primary.fields!.site_doubt) epoch ??= NO_EPOCH
+    if (site.role === 'active' && !isWaiting(primary)) {
+      if (primary !== null && !primary.info!.site?.doubt) epoch ??= NO_EPOCH
       return lackOfService(site) ?? { steps: [], result: site }
     }
     epoch ??= site.pair.epoch
     if (epoch === NO_EPOCH || (site.pair.epoch !== epoch && site.role !== 'candidate'))
       throw new Refusal('somebody else has switched or promoted meanwhile; see "holdfast site status"')
-    // A server that loads takes no part, although it may have the latest writes.
+    // A server that loads its files takes no part, although it may have the latest writes. A full sync from a
+    // site that is gone is not worth waiting for.
     const late = answeringIn(site).find(
       each => isStarting(each) && isVoter(entryOf(site.record.members, each)),
     )
@@ -79,17 +80,10 @@ export function promote(op: Operation, { force, minority }: Consent): Promise<Pa
   return op.carryOut(() => pairedSite(op), plan)
 }
 
-/** A full sync from a site that is gone is not worth waiting for. */
-function isStarting({ fields }: Member): boolean {
-  return fields!.loading === '1' && fields!.master_sync_in_progress !== '1'
-}
-
 /** Tells what the promotion would cost. */
 async function assess(op: Operation, site: PairedSite): Promise<void> {
-  const { site_has_data, site_last_write_at, site_primary } = bestOf(site).fields!
-  if (site_has_data === '0')
-    throw new Refusal('no voter of this site that answers has a copy of the data yet')
-  const atMs = Number(site_last_write_at)
+  const { hasData, lastWriteMs: atMs = 0, primary: heard } = bestOf(site).info!.site ?? {}
+  if (hasData === false) throw new Refusal('no voter of this site that answers has a copy of the data yet')
   const age = roughly(Math.max(0, Math.round((wallMs() - atMs) / 1000)))
   op.tell(
     atMs > 0
@@ -108,7 +102,7 @@ async function assess(op: Operation, site: PairedSite): Promise<void> {
   if (denial !== undefined) op.warn(`Warning: ${name} still runs, and may serve. ${denial.message}`)
   else if (answeringIn(other).length > 0)
     op.warn(`Warning: ${name} still answers.${leaderOf(other) ? ` ${way} would lose nothing.` : ''}`)
-  else if (site_primary && !hasOwnPrimary(site.role))
+  else if (heard && !hasOwnPrimary(site.role))
     op.warn(`Warning: ${name} does not answer here, but this site has heard its primary lately.`)
   else op.tell(`If ${name} is only cut off, it goes on confirming writes until it hears of this.`)
 }
@@ -116,9 +110,9 @@ async function assess(op: Operation, site: PairedSite): Promise<void> {
 /** The voter with the latest data. */
 function bestOf(site: PairedSite): Server {
   const signsOf = (server: Member): number[] => {
-    const { site_has_data = '0', site_data_rank = '0.0.0', master_repl_offset } = server.fields!
+    const { hasData = false, dataRank = [0, 0, 0] } = server.info!.site ?? {}
     const votes = isVoter(entryOf(site.record.members, server))
-    return [votes, site_has_data, ...site_data_rank.split('.'), master_repl_offset].map(Number)
+    return [votes, hasData, ...dataRank, server.info!.offset].map(Number)
   }
   return answeringIn(site)
     .map(server => ({ server, signs: signsOf(server) }))
@@ -129,7 +123,7 @@ export function rejoin(op: Operation): Promise<PairedSite> {
   const plan = async (site: PairedSite, hasBegun: boolean): Promise<Plan<PairedSite> | string> => {
     const lack = lackOfNews(site, await otherSite(op, site))
     if (lack !== null) return lack
-    const deposed = answeringIn(site).filter(({ fields }) => fields!.site_role === 'deposed')
+    const deposed = answeringIn(site).filter(({ info }) => info!.site?.role === 'deposed')
     // A server that was down may return deposed when its site is active again.
     const isActive = site.role === 'active' && (hasBegun || deposed.length > 0)
     if (site.role !== 'deposed' && site.role !== 'standby' && !isActive)

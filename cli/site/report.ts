@@ -1,7 +1,7 @@
 /** `holdfast site status`: both sites, as their servers see themselves. */
 import { roughly } from '../../shared/health/words.ts'
 import { isForced, type SiteRole } from '../../shared/replication/sites.ts'
-import { failureOf, listedIn, type Member, type Site } from '../deployment/model.ts'
+import { failureOf, isSyncing, listedIn, type Member, type Site } from '../deployment/model.ts'
 import { commandLine } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
@@ -53,13 +53,12 @@ export async function reportOf(op: Operation): Promise<Report> {
   const skew = active && standby && clockDifference(active, standby)
   const told = (grave: boolean): string[] =>
     differences.filter(({ isGrave }) => isGrave === grave).map(({ text }) => `T${text.slice(1)}.`)
-  const { site_lag_seconds, site_lag_bytes } =
-    (leaderOf(active) ?? (standby && answeringIn(standby)[0]))?.fields ?? {}
-  const lag = { seconds: Number(site_lag_seconds), bytes: Number(site_lag_bytes) }
+  const lag = (leaderOf(active) ?? (standby && answeringIn(standby)[0]))?.info?.site?.lag
   return {
     epoch: own.pair.epoch,
     sites: sites.map(listed),
-    lag: other !== null && sites.every(({ role }) => role !== 'deposed') && lag.seconds >= 0 ? lag : null,
+    lag:
+      other !== null && sites.every(({ role }) => role !== 'deposed') && lag && lag.seconds >= 0 ? lag : null,
     problems: [
       ...(other !== null && sites.every(serves) ? [RIVALS] : []),
       ...sites.flatMap(site => problemsOf(site, site === own)),
@@ -76,7 +75,7 @@ function isAfterLoss({ pair, role }: Site): boolean {
 }
 
 function serves(site: Site): boolean {
-  return site.role === 'active' && leaderOf(site) !== null && !leaderOf(site)!.fields!.site_doubt
+  return site.role === 'active' && leaderOf(site) !== null && !leaderOf(site)!.info!.site?.doubt
 }
 
 const RIVALS =
@@ -91,18 +90,22 @@ function listed(site: FoundedSite): Listed {
     servers: listedIn(site, 'server').map(server => ({
       address: addressText(server),
       state: stateOf(server),
-      lostWrites: server.fields?.site_lost_writes || null,
+      lostWrites: lostWritesOf(server),
     })),
   }
 }
 
-function stateOf({ fields }: Member): string {
-  if (fields === null) return 'down'
-  if (fields.quorum_state === 'leader') return 'primary'
-  if (fields.loading === '1' || fields.master_sync_in_progress === '1') return 'loading'
-  if (fields.site_role === 'deposed') return 'deposed'
-  if (fields.master_link_status !== 'up') return 'unlinked'
-  return follows({ fields }) ? 'following' : 'replica'
+function stateOf({ info }: Member): string {
+  if (info === null) return 'down'
+  if (info.quorum?.isLeader) return 'primary'
+  if (isSyncing({ info })) return 'loading'
+  if (info.site?.role === 'deposed') return 'deposed'
+  if (!info.link?.isUp) return 'unlinked'
+  return follows({ info }) ? 'following' : 'replica'
+}
+
+function lostWritesOf({ info }: Member): string | null {
+  return info?.site?.lostWrites ?? null
 }
 
 function problemsOf(site: Site, isOwn: boolean): string[] {
@@ -117,19 +120,19 @@ function problemsOf(site: Site, isOwn: boolean): string[] {
   if (role !== 'active' && role !== 'standby')
     return [sentence(`${name} ${isOwn ? STANDING[role] : STANDING[role].split(/[,;]/)[0]}. ${trouble}`)]
   if (role === 'active' && primary === null) return [sentence(`${name} has no primary. ${trouble}`)]
-  if (isWaiting(primary?.fields)) return [sentence(`${name} serves nothing. ${troubleOf(primary!)}`)]
+  if (isWaiting(primary)) return [sentence(`${name} serves nothing. ${troubleOf(primary!)}`)]
   return listedIn(site, 'server')
     .filter(server => !['primary', 'replica', 'following'].includes(stateOf(server)))
     .map(server => sentence(`${addressText(server)} is ${stateOf(server)}. ${troubleOf(server)}`))
 }
 
 export function lostWritesIn(site: Site): string[] {
-  const keepers = answeringIn(site).filter(({ fields }) => fields!.site_lost_writes)
+  const keepers = answeringIn(site).filter(lostWritesOf)
   if (keepers.length === 0) return []
-  const read = ['site', 'lost', keepers[0]!.fields!.site_lost_writes!]
+  const read = ['site', 'lost', lostWritesOf(keepers[0]!)!]
   return [
     'The writes that the promoted site did not have are kept on the machines of these servers:',
-    ...table(keepers.map(server => ['', addressText(server), server.fields!.site_lost_writes!])),
+    ...table(keepers.map(server => ['', addressText(server), lostWritesOf(server)!])),
     'Take the largest .resp file. If a name ends differently, compare that file: it may have other writes.',
     'To read one, and to replay it on the active site:',
     `  ${commandLine(read)}`,

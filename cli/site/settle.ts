@@ -11,8 +11,8 @@ import { answeringIn, type FoundedSite, follows, leaderOf, mostVoters, silentIn,
 /** It has a primary, and the sentinels that answer name it. */
 export function lackOfService(site: FoundedSite): string | null {
   const primary = leaderOf(site)
-  if (primary?.fields?.site_role !== 'active') return `this site has no primary yet. ${troubleIn(site)}`
-  if (primary.fields.site_doubt) return `this site does not serve yet. ${troubleOf(primary)}`
+  if (primary?.info?.site?.role !== 'active') return `this site has no primary yet. ${troubleIn(site)}`
+  if (primary.info.site.doubt) return `this site does not serve yet. ${troubleOf(primary)}`
   const behind = sentinelsIn(site).find(each => each.deployment && !names(each, primary))
   return behind === undefined ? null : `${nameOf(behind)} does not name the new primary yet`
 }
@@ -27,7 +27,7 @@ export function lackOfFollowers(op: Operation, site: FoundedSite): string | null
 }
 
 export function lackOfLink(op: Operation, server: Member): string | null {
-  if (server.fields === null) return silenceOf(server)
+  if (server.info === null) return silenceOf(server)
   if (follows(server)) return null
   return (
     loadingOf(op, server) ??
@@ -36,9 +36,9 @@ export function lackOfLink(op: Operation, server: Member): string | null {
   )
 }
 
-function snapshotFor(op: Operation, { fields }: Member): string | null {
-  const keys = Number(fields!.site_snapshot_keys)
+function snapshotFor(op: Operation, { info }: Member): string | null {
+  const { snapshotKeys: keys, primary } = info!.site ?? {}
   if (!keys) return null
-  op.advance(`a snapshot at ${fields!.site_primary}`, keys)
+  op.advance(`a snapshot at ${primary}`, keys)
   return `the active primary is writing a snapshot (${count(keys, 'key')})`
 }

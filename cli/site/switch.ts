@@ -50,7 +50,7 @@ export async function switchTo(op: Operation, waivers: Waivers = {}): Promise<Pa
     if (own.role !== 'standby' && own.role !== 'candidate')
       throw new Refusal(`this site ${STANDING[own.role]}`)
     epoch ??= own.pair.epoch
-    if (own.role === 'candidate' || own.pair.seal || leaderOf(other)?.fields?.site_role === 'sealed') {
+    if (own.role === 'candidate' || own.pair.seal || leaderOf(other)?.info?.site?.role === 'sealed') {
       const take = async () => `the other site has stopped, and this one is taking over. ${troubleIn(own)}`
       return { steps: [{ what: 'Let this site take over.', take }], result: own }
     }
@@ -108,7 +108,7 @@ async function verdictAsActive(op: Operation, site: FoundedSite, primary: Server
     .filter(server => entryOf(votersOf(record), server))
     .map(server => heardOf(server, follows(server)))
   return verdictAfter({
-    primary: primary.fields!,
+    primary: primary.info!.raw,
     heirs: voters,
     voters,
     replicas: servers.filter(follows).length - 1,

@@ -1,20 +1,20 @@
 /** Makes a server the primary by hand, where the sentinels cannot: of its replicas, and for the sentinels. */
 import { isIP } from 'node:net'
 import { isSameServer } from '../../shared/health/observation.ts'
-import { answers, type Place, type Server, type Watch } from '../deployment/model.ts'
+import type { Info } from '../deployment/info.ts'
+import { answers, generationOf, type Place, type Server, type Watch } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { replicate } from '../operation/directives.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { nameOf, Refusal } from '../operation/refusal.ts'
 import { activeSite } from '../site/refusal.ts'
-import { type Fields, keyCount } from './connect/fields.ts'
 
 /** Without a sync set. After a restart the offsets may be unknown. */
-export function byMostData(a: Fields, b: Fields): number {
-  const offset = (info: Fields): number => Number(info.slave_repl_offset ?? info.master_repl_offset) || 0
-  const [ofA, ofB] = [keyCount(a), keyCount(b)]
-  const byRecord = Number(b.deployment_record !== undefined) - Number(a.deployment_record !== undefined)
-  return Number(ofB > 0) - Number(ofA > 0) || byRecord || offset(b) - offset(a) || ofB - ofA
+export function byMostData(a: Info, b: Info): number {
+  const offset = (info: Info): number =>
+    (Number.isNaN(info.appliedOffset) ? info.offset : info.appliedOffset) || 0
+  const byRecord = Number(b.hasRecord) - Number(a.hasRecord)
+  return Number(b.keys > 0) - Number(a.keys > 0) || byRecord || offset(b) - offset(a) || b.keys - a.keys
 }
 
 /** Before anything is changed. A sentinel that knows the command misses its arguments. */
@@ -49,7 +49,7 @@ export function appointment(
     }))
   // A member of a sync set needs the replicas to call before it can be elected. Any other server may
   // refuse, and must not find them following it already.
-  return Number(primary.fields!.quorum_generation) > 0 ? [...follow, lead] : [lead, ...follow]
+  return generationOf(primary) > 0 ? [...follow, lead] : [lead, ...follow]
 }
 
 /** @param forgets whether the sentinels drop the servers that they cannot reach */
@@ -66,9 +66,9 @@ export function relocation(op: Operation, watch: Watch, primary: Server, forgets
 export async function serving(op: Operation, isWanted: (named: Server) => boolean): Promise<Server | string> {
   const { primary, watch } = await activeSite(op, 'This')
   if (!isWanted(primary)) return `the sentinels still name ${primary.where}`
-  const info = primary.fields
-  if (info?.role !== 'master' || !['leader', 'pending', undefined].includes(info.quorum_state))
-    return `it does not lead: ${info?.quorum_trouble ?? 'it is down'}`
-  const behind = watch.sentinels.find(({ fields }) => fields && !isSameServer(fields, watch.newest.primary))
+  const { info } = primary
+  if (info?.role !== 'primary' || !['leader', 'pending', undefined].includes(info.quorum?.state))
+    return `it does not lead: ${info?.quorum?.trouble ?? 'it is down'}`
+  const behind = watch.sentinels.find(({ row }) => row && !isSameServer(row, watch.newest.primary))
   return behind === undefined ? primary : `${nameOf(behind)} names another primary`
 }

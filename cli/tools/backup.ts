@@ -4,13 +4,13 @@
  * cluster gives one file for each shard.
  */
 
+import { addressIn } from '../../shared/health/fields.ts'
 import { locateEntry } from '../backups/entry.ts'
 import { refuseMoved, shardAt, shardFileName, sourcesOf } from '../cluster/backup-sources.ts'
 import { shell } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { operate } from '../operation/operation.ts'
 import type { Address } from './connect/address.ts'
-import { addressIn, listedReplicas } from './connect/fields.ts'
 import { type Located, linkedReplicas, locate } from './connect/locate.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
@@ -85,10 +85,8 @@ async function findReplica({ address, through }: Located, target: Target): Promi
 
 async function replicasOf(server: Session): Promise<Address[]> {
   const info = await server.info('replication')
-  if (info.role !== 'master') return [server.address]
-  return listedReplicas(info)
-    .filter(({ state }) => state === 'online')
-    .map(addressIn)
+  if (info.role !== 'primary') return [server.address]
+  return info.replicas.filter(({ isOnline }) => isOnline).map(({ host, port }) => ({ host, port }))
 }
 
 /** Returns what was downloaded, in words. */

@@ -83,7 +83,7 @@ async function testWebhook(connections: Connections, servers: readonly Server[])
   const look = async (): Promise<string | null> => {
     const entries = readListing(await session.ask<string>('DEPLOYMENT', 'EVENTS'))?.entries as JournalEntry[]
     if (entries.some(each => each.id === id && each.webhook === 'delivered')) return null
-    const state = (await session.info()).journal_webhook
+    const state = (await session.info()).webhook
     if (state !== 'ok') throw new Mistake(`The webhook fails for ${session.where}: ${state}.`)
     return 'the receiver has not taken the test'
   }
@@ -93,7 +93,7 @@ async function testWebhook(connections: Connections, servers: readonly Server[])
 
 function warnOfWebhook(servers: readonly Server[]): void {
   for (const server of servers) {
-    const state = answerOf(server)?.journal_webhook ?? 'none'
+    const state = server.info?.webhook ?? 'none'
     if (state !== 'none' && state !== 'ok') return warn(`The webhook fails for ${server.where}: ${state}.`)
   }
 }

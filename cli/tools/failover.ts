@@ -3,9 +3,11 @@
  * coordinated one loses no write. Our sentinels and those of Valkey 9 can lead it, Redis's cannot.
  */
 
+import { addressIn, type Fields, hasFlag, parsePairs } from '../../shared/health/fields.ts'
 import { isUnlisted, recordIn, serverEntry } from '../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, whereIn } from '../../shared/health/observation.ts'
 import { reportOf } from '../../shared/health/report.ts'
+import type { Info } from '../deployment/info.ts'
 import {
   answers,
   isAt,
@@ -26,7 +28,6 @@ import type { Operation } from '../operation/operation.ts'
 import { examined } from '../operation/prospect.ts'
 import { type ActiveSite, activeSite } from '../site/refusal.ts'
 import { type Address, addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
-import { addressIn, type Fields, hasFlag, isOurs, parsePairs } from './connect/fields.ts'
 import { readCertainTarget, readTarget } from './connect/target.ts'
 import { sentence } from './failure.ts'
 import { print, printJson } from './output.ts'
@@ -76,7 +77,7 @@ export async function promote(op: Operation, flags: FailoverFlags): Promise<Outc
   const wanted = flags.to === undefined ? null : parseAddress(flags.to, SERVER_PORT)
   const atRest = async (): Promise<ActiveSite | string> => {
     const now = await activeSite(op, 'A failover')
-    const isBusy = now.sentinels.some(({ fields }) => fields && hasFlag(fields, 'failover_in_progress'))
+    const isBusy = now.sentinels.some(({ row }) => row && hasFlag(row, 'failover_in_progress'))
     if (!isBusy || flags.acceptLoss) return now
     // It may be that of an interrupted run. Only with --to would this one not move the primary again.
     if (wanted === null) throw new Mistake(REFUSALS.INPROG!)
@@ -92,9 +93,7 @@ export async function promote(op: Operation, flags: FailoverFlags): Promise<Outc
   if (named?.where === formerPrimary) return outcome
   const leader = leaders.find(each => !isUnlisted(each)) ?? leaders[0]!
   // Any primary is better than none, and the sentinels remember its clock.
-  const heir = hasFlag(leader.fields!, 's_down')
-    ? named
-    : await lookAhead(op, site.watch, leader, named, flags)
+  const heir = hasFlag(leader.row!, 's_down') ? named : await lookAhead(op, site.watch, leader, named, flags)
   const take = async (): Promise<void> => {
     const coordinated = await begin(op, site.watch, leader, heir, flags)
     const { promoted, gaveUp } = await untilPromoted(op, leader)
@@ -102,7 +101,7 @@ export async function promote(op: Operation, flags: FailoverFlags): Promise<Outc
     outcome.primary = whereIn(promoted)
     // Giving up ends the pause of the old primary's writes.
     outcome.coordinated = coordinated && !gaveUp
-    if (heir !== null && !isAt(addressIn(promoted), heir) && promoted.runid !== heir.fields?.run_id)
+    if (heir !== null && !isAt(addressIn(promoted), heir) && promoted.runid !== heir.info?.runId)
       throw new Mistake(`The primary of ${name} is now ${outcome.primary}, not ${heir.where}.`)
   }
   const step = {
@@ -122,7 +121,7 @@ async function lookAhead(
   waivers: Waivers,
 ): Promise<Server | null> {
   const servers = await examined(op, watch.servers)
-  const chosen = heirIn({ ...watch, servers }, named?.where ?? null, isOurs(answerOf(leader)!.info), waivers)
+  const chosen = heirIn({ ...watch, servers }, named?.where ?? null, leader.info!.isOurs, waivers)
   const concerned = servers.filter(({ where }, at) => at === 0 || where === (chosen ?? where))
   for (const { code, message } of await driftProblems(concerned, op.connections))
     if (code === 'users-differ') op.warn(`Warning: ${message}`)
@@ -191,14 +190,14 @@ async function begin(
   const feat = isNamed ? 'fail over to a given replica' : 'coordinate a failover'
   const why = isUnknown
     ? `The sentinel ${leader.where} cannot ${feat}`
-    : `The primary ${whereIn(leader.fields!)} is down or cannot hand over`
+    : `The primary ${whereIn(leader.row!)} is down or cannot hand over`
   if (isNamed) throw new Mistake(`${why}; give that replica the lowest replica-priority, and leave out --to.`)
   if (flags.coordinated) throw new Mistake(`${why}, so nothing was changed.`)
   const plainError = await request(SKILL.plain)
   if (plainError !== null) throw refused(plainError)
   // Where the replicas elect the primary, no failover loses what a quorum has confirmed.
-  const infos = watch.servers.slice(1).flatMap(({ fields }) => (fields ? [fields] : []))
-  if (infos.some(info => Number(info.quorum_generation) > 0 && info.quorum_mode !== 'optional')) return false
+  const infos = watch.servers.slice(1).flatMap(({ info }) => info ?? [])
+  if (infos.some(info => info.quorum?.generation && info.quorumMode !== 'optional')) return false
   const unless = infos.length === 0 ? ', unless quorum writes are on (no replica could be asked)' : ''
   op.warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost${unless}.`)
   return false
@@ -208,8 +207,8 @@ async function begin(
 function foreseen(watch: Watch, leader: Sentinel, heir: Server | null, skill: number): string | null {
   if (skillOf(leader) === SKILL.tilted) return 'it is in TILT, and would begin only after that'
   // This user may not be allowed to ask for its version.
-  if (answerOf(leader)!.info.run_id && skillOf(leader) < skill) return 'ERR unknown'
-  if (skill > SKILL.plain && hasFlag(leader.fields!, 's_down')) return 'NOGOODPRIMARY'
+  if (leader.info!.runId && skillOf(leader) < skill) return 'ERR unknown'
+  if (skill > SKILL.plain && hasFlag(leader.row!, 's_down')) return 'NOGOODPRIMARY'
   const rows = reportOf(watch).replicas.filter(({ address }) => address === (heir?.where ?? address))
   // For Redis or Valkey, the sentinels would give up the record.
   const isFit = rows.some(
@@ -228,15 +227,15 @@ async function untilPromoted(
 ): Promise<{ promoted: Fields; gaveUp: boolean }> {
   let gaveUp = false
   const look = async (): Promise<Fields | string> => {
-    const row = parsePairs(await op.ask(leader, 'SENTINEL', 'MASTER', leader.fields!.name!))
+    const row = parsePairs(await op.ask(leader, 'SENTINEL', 'MASTER', leader.row!.name!))
     if (hasFlag(row, 'failover_in_progress')) return `it is at ${row['failover-state']}`
-    if (!isSameServer(row, leader.fields!)) return row
+    if (!isSameServer(row, leader.row!)) return row
     gaveUp = true
-    const { fields, where } = await question(op.connections, primaryOf(leader))
+    const { info, where } = await question(op.connections, primaryOf(leader))
     // A sentinel closes the connections of a server that it reconfigures, so one silence means nothing.
-    if (fields === null ? op.advance('silent') : !leads(fields))
+    if (info === null ? op.advance('silent') : !leads(info))
       return `the sentinel names ${where}, which takes no writes`
-    const state = fields === null ? 'could not be asked for its role' : 'is still the primary'
+    const state = info === null ? 'could not be asked for its role' : 'is still the primary'
     throw new Mistake(
       `The sentinel ${leader.where} gave up, and ${where} ${state}; "holdfast status" may show why.`,
     )
@@ -246,9 +245,8 @@ async function untilPromoted(
   return { promoted: await op.until(look, { strict: true, pollMs: POLL_MS, gaveUp: late }), gaveUp }
 }
 
-function leads({ role, master_failover_state = 'no-failover', quorum_state = 'off' }: Fields): boolean {
-  const hasLease = ['leader', 'pending', 'off'].includes(quorum_state)
-  return role === 'master' && master_failover_state === 'no-failover' && hasLease
+function leads({ role, isHandingOver, quorum }: Info): boolean {
+  return role === 'primary' && !isHandingOver && ['leader', 'pending', undefined].includes(quorum?.state)
 }
 
 /** Waits until no sentinel that answers names another primary, and the old one takes no more writes. */
@@ -262,12 +260,10 @@ async function untilSettled(
   const look = async (): Promise<string | null> => {
     const now = await op.site({ seeds, follows: 'nothing' })
     const behind = now.sentinels.find(
-      each => each.fields && !isUnlisted(each) && !isSameServer(each.fields, promoted),
+      each => each.row && !isUnlisted(each) && !isSameServer(each.row, promoted),
     )
     if (behind !== undefined) return `${behind.where} still names the old primary`
-    return memberAt(now, primary).fields?.role === 'master'
-      ? `${primary.where} still acts as a primary`
-      : null
+    return memberAt(now, primary).info?.role === 'primary' ? `${primary.where} still acts as a primary` : null
   }
   await op.until(look, { pollMs: POLL_MS, gaveUp: lack => `${whereIn(promoted)} was promoted, but ${lack}` })
 }

@@ -3,11 +3,12 @@
  * It refuses wherever the data of a named server might be the wrong one to discard.
  */
 
-import { answerOf, infosOf } from '../../shared/health/observation.ts'
+import { infosOf } from '../../shared/health/observation.ts'
 import { isDown } from '../../shared/health/report.ts'
 import { IF_GONE } from '../../shared/replication/remedies.ts'
 import { byLatestData, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
-import { contactAt, isSameProcess, type Server, type Watch } from '../deployment/model.ts'
+import type { Info } from '../deployment/info.ts'
+import { answers, contactAt, isSameProcess, type Server, type Watch } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { Mistake } from '../mistake.ts'
 import { runJob } from '../operation/command.ts'
@@ -17,7 +18,6 @@ import { Refusal } from '../operation/refusal.ts'
 import { activeSite } from '../site/refusal.ts'
 import { appointment, byMostData, refuseUnfitSentinels, relocation, serving } from './appoint.ts'
 import { addressText, parseAddress, SERVER_PORT } from './connect/address.ts'
-import { type Fields, isSentinel, keyCount } from './connect/fields.ts'
 import { readCertainTarget } from './connect/target.ts'
 import { attempt } from './failure.ts'
 import { print } from './output.ts'
@@ -28,7 +28,7 @@ interface RelocateFlags extends JobFlags {
 }
 
 interface Moved extends Server {
-  readonly answer: Fields
+  readonly info: Info
 }
 
 export async function relocate(argument: string | undefined, flags: RelocateFlags): Promise<void> {
@@ -40,19 +40,16 @@ async function relocateTo(op: Operation, flags: RelocateFlags): Promise<void> {
   const { watch } = await activeSite(op, 'A relocation')
   await refuseUnfitSentinels(op, watch)
   const servers = await Promise.all(flags.servers.split(',').map(text => movedTo(op, watch, text)))
-  const isNamed = ({ run_id }: Fields): boolean => servers.some(({ answer }) => answer.run_id === run_id)
-  const twin = servers.find(one => servers.find(({ answer }) => answer.run_id === one.answer.run_id) !== one)
+  const namedAs = ({ info }: Server): Moved | undefined =>
+    servers.find(each => each.info.runId === info!.runId)
+  const twin = servers.find(one => namedAs(one) !== one)
   if (twin !== undefined) throw new Refusal(`${twin.where} is named twice`)
-  const feeds = servers
-    .filter(({ answer }) => answer.role === 'master')
-    .map(({ answer }) => answer.master_replid)
-  const fed = servers.find(
-    ({ answer }) => answer.master_link_status === 'up' && !feeds.includes(answer.master_replid),
-  )
+  const feeds = servers.filter(({ info }) => info.role === 'primary').map(({ info }) => info.replicationId)
+  const fed = servers.find(({ info }) => info.link?.isUp && !feeds.includes(info.replicationId))
   if (fed !== undefined) throw new Refusal(`the primary of ${fed.where} is not among the servers`)
-  const left = watch.servers.find(server => answerOf(server) !== null && !isNamed(answerOf(server)!))
+  const left = watch.servers.find(server => answers(server) && !namedAs(server))
   if (left !== undefined) throw new Refusal(`${left.where} still answers, and is not among the servers`)
-  if (answerOf(watch.servers[0]!) === null && !isDown(watch.newest.primary))
+  if (!answers(watch.servers[0]!) && !isDown(watch.newest.primary))
     throw new Refusal(`the primary ${watch.servers[0]!.where} answers the sentinels`)
   const wanted = flags.primary === undefined ? null : addressText(parseAddress(flags.primary, SERVER_PORT))
   const primary = choose(servers, wanted)
@@ -77,34 +74,33 @@ async function relocateTo(op: Operation, flags: RelocateFlags): Promise<void> {
 
 async function movedTo(op: Operation, { sentinels }: Watch, text: string): Promise<Moved> {
   const server = await question(op.connections, contactAt('server', parseAddress(text, SERVER_PORT)))
-  const { where, answer } = server
-  if (answer instanceof Mistake) throw answer
-  if (isSentinel(answer) || answer.cluster_enabled === '1')
-    throw new Refusal(`${where} is a sentinel or a node of a cluster`)
-  if (answer.loading === '1') throw new Refusal(`${where} is still loading its data`)
+  const { where, answer, info } = server
+  if (info === null) throw answer
+  if (info.isSentinel || info.isCluster) throw new Refusal(`${where} is a sentinel or a node of a cluster`)
+  if (info.isLoading) throw new Refusal(`${where} is still loading its data`)
   const clients = String(await attempt(op.ask(server, 'CLIENT', 'LIST')))
   const watchers = [...clients.matchAll(/ name=sentinel-(\w{8})-cmd /g)].map(([, id]) => id)
   if (watchers.length > 0 && !watchers.some(id => sentinels.some(own => own.memberId?.startsWith(id!))))
     throw new Refusal(`other sentinels watch ${where}`)
-  return { ...server, answer }
+  return { ...server, info }
 }
 
 /** A member of a sync set catches up before it leads, so any of them will do. */
 function choose(servers: readonly Moved[], wanted: string | null): Moved {
   const holders = byLatestData(
-    servers.map(server => ({ address: server.where, info: server.answer, server })),
+    servers.map(server => ({ address: server.where, info: server.info.raw, server })),
   )
-  const leader = holders.find(({ info }) => info.quorum_state === 'leader')
+  const leader = holders.find(({ server }) => server.info.quorum?.isLeader)
   const fit = holders.length > 0 ? holders.map(({ server }) => server) : servers
   if (wanted !== null) {
     const chosen = fit.find(({ where }) => where === wanted)
     if (chosen === undefined) throw new Refusal(`${wanted} is not among the servers, or lacks their sync set`)
     return chosen
   }
-  const most = servers.toSorted((a, b) => byMostData(a.answer, b.answer))[0]!
-  const writable = servers.filter(({ answer }) => answer.role === 'master' && keyCount(answer) > 0)
+  const most = servers.toSorted((a, b) => byMostData(a.info, b.info))[0]!
+  const writable = servers.filter(({ info }) => info.role === 'primary' && info.keys > 0)
   const chosen = (leader ?? holders[0])?.server ?? writable[0] ?? most
-  const isAhead = holders.length === 0 && keyCount(most.answer) > keyCount(chosen.answer)
+  const isAhead = holders.length === 0 && most.info.keys > chosen.info.keys
   const rival = isAhead
     ? most
     : writable.find(each => each !== chosen && !holders.some(h => h.server === each))

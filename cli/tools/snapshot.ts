@@ -1,7 +1,6 @@
 /** Gets a snapshot from a server, as a replica would. */
 import { Crc64 } from '../../shared/bytes/crc64.ts'
 import { Mistake } from '../mistake.ts'
-import { isOurs, parseInfo } from './connect/fields.ts'
 import type { Session } from './connect/session.ts'
 import { attempt, sentence } from './failure.ts'
 import { size, warn } from './output.ts'
@@ -46,13 +45,13 @@ export async function receiveSnapshot(session: Session, quiet: boolean, write: W
 /** Older servers refuse some of this, and send a snapshot all the same. */
 export async function announce(session: Session, wantsLog: boolean): Promise<void> {
   // Valkey writes its own format only for a replica that says it can read it.
-  const info = parseInfo(await session.textOf('INFO', 'server'))
-  const version = info.valkey_version
+  const info = await session.infoIfAllowed('server')
+  const version = info.valkeyVersion
   if (version !== undefined) await session.call('REPLCONF', 'version', version)
   await session.call('REPLCONF', 'capa', 'eof')
   if (!wantsLog) await session.call('REPLCONF', 'rdb-only', '1')
   // Otherwise it would be taken for a Redis 7, which lacks some types.
-  else if (isOurs(info)) await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks')
+  else if (info.isOurs) await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks')
 }
 
 /** A snapshot has a length, or ends with a mark. Empty lines come while the server prepares it. */

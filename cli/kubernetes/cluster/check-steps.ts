@@ -34,8 +34,9 @@ export function clusterSteps(
   }
   const hasLeaders: Judge = async cluster => {
     for (const { primary } of cluster.shards) {
-      const { quorum_mode: found, quorum_state: state, quorum_trouble: trouble } = infoOf(primary)
-      if (found !== mode || state !== 'leader') return `${primary.where}: ${trouble || `${found} ${state}`}`
+      const { quorumMode: found, quorum } = infoOf(primary)
+      const { isLeader, state, trouble } = quorum ?? {}
+      if (found !== mode || !isLeader) return `${primary.where}: ${trouble || `${found} ${state}`}`
     }
     return null
   }

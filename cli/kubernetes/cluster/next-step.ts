@@ -73,8 +73,8 @@ function recordStep(inventory: Inventory, set: ShardSet): Step | null {
   const isVoter = ({ name }: HeardPod): boolean =>
     Number(name.slice(set.name.length + 1)) < (set.voters ?? set.size)
   const pods = able.filter(isVoter).map(pod => memberAt('server', pod))
-  const { quorum_state } = infoOf(primary)
-  const isDone = quorum_state !== 'forming' && isAsWanted(primary.record?.members ?? [], pods)
+  const { quorum } = infoOf(primary)
+  const isDone = quorum?.state !== 'forming' && isAsWanted(primary.record?.members ?? [], pods)
   return isDone ? null : { kind: 'record', primary: primary.id, pods }
 }
 

@@ -10,7 +10,6 @@ import { hasQuorumWrites } from '../../cluster/sync-sets.ts'
 import { has } from '../../deployment/cluster.ts'
 import type { ClusterNode, ClusterShard } from '../../deployment/model.ts'
 import { Mistake } from '../../mistake.ts'
-import { keyCount } from '../../tools/connect/fields.ts'
 import { type AskedPod, type HeardPod, type Inventory, isRemoved, isReplaced, podOf } from './inventory.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
@@ -117,7 +116,7 @@ function* join(
   yield* introduce(inventory, pod)
   if (pod.id === primary.id) return
   if (pod.line.primary === primary.id) {
-    if (isWanted && pod.fields!.master_link_status !== 'up') {
+    if (isWanted && !pod.info!.link?.isUp) {
       yield `${pod.name} does not have the data of ${primary.where} yet.`
     }
     return
@@ -156,7 +155,7 @@ function* succeed(inventory: Inventory, owner: ClusterShard, pods: HeardPod[]): 
   const lost = `${primary.where} has lost its volume`
   const following = pods.filter(({ line }) => line.primary === primary.id)
   const best = survivorAmong(following)
-  if (best !== undefined && Number(best.fields!.quorum_members) > 0) {
+  if (best?.info?.quorum?.size) {
     yield `${lost}, and its sync set has not elected another primary: see INFO quorum of ${best.name}.`
   } else if (best !== undefined) {
     const voters = inventory.cluster.shards.filter(hasSlots)
@@ -176,8 +175,8 @@ function* succeed(inventory: Inventory, owner: ClusterShard, pods: HeardPod[]): 
   }
 }
 
-function hasKeys({ fields }: HeardPod): boolean {
-  return keyCount(fields!) > 0
+function hasKeys({ info }: HeardPod): boolean {
+  return info!.keys > 0
 }
 
 function* forgetGone(inventory: Inventory): Generator<Finding> {

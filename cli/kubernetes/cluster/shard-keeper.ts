@@ -156,7 +156,7 @@ export class ShardKeeper {
     const secret = readSecret(this.env, 'HOLDFAST_CLUSTER_SECRET_FILE')
     const given = new Map<string, string>()
     for (const pod of heard) {
-      const run = pod.fields!.run_id!
+      const run = pod.info!.runId!
       if (this.secrets.get(run) !== secret) {
         const refusal = await this.asking!.errorOf(pod, 'CONFIG', 'SET', 'cluster-secret', secret)
         if (refusal !== null)

@@ -88,11 +88,11 @@ export class Reconciler {
     if (!this.hasState) return PAUSE_MS.waiting
     const look = async (connections: Connections): Promise<void> => {
       const deployment = await survey(connections)
-      const infos = serversOf(deployment).flatMap(({ fields }) => (fields?.used_memory ? [fields] : []))
-      const used = infos.map(info => Number(info.used_memory) - Number(info.mem_not_counted_for_evict ?? 0))
+      const infos = serversOf(deployment).flatMap(({ info }) => (info?.memory.used ? [info] : []))
+      const used = infos.map(info => info.memory.counted)
       if (infos.length > 0) {
-        this.needs = needsOf(Math.max(...used), infos[0]!.maxmemory_policy !== 'noeviction')
-        this.voters = Math.max(...infos.map(info => Number(info.quorum_members ?? 0)))
+        this.needs = needsOf(Math.max(...used), infos[0]!.memory.policy !== 'noeviction')
+        this.voters = Math.max(...infos.map(info => info.quorum?.size ?? 0))
       }
       await this.events.mirrorJournal(connections, deployment)
     }

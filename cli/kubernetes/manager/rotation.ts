@@ -76,7 +76,7 @@ export class Rotation {
 
   private async once(step: string, plan: PodsPlan, take: (plan: PodsPlan) => Promise<void>): Promise<void> {
     const infos = await Promise.all(plan.processes.map(({ session }) => session.info('server')))
-    const keys = infos.map(({ run_id }) => `${step} ${run_id}`)
+    const keys = infos.map(({ runId }) => `${step} ${runId}`)
     const processes = plan.processes.filter((_, at) => !this.taken.has(keys[at]!))
     if (processes.length > 0) await take({ ...plan, processes })
     for (const key of keys) this.taken.add(key)

@@ -32,7 +32,7 @@ export async function foundPods(op: Operation, mark: Reading['mark'], mayOmit: b
   if (mayOmit) {
     const now = await op.site()
     if (mark === 'needless' || now.record === null)
-      members = members.filter(pod => pod.kind === 'sentinel' || memberAt(now, pod).fields !== null)
+      members = members.filter(pod => pod.kind === 'sentinel' || memberAt(now, pod).info !== null)
   }
   await found(op, { members, acceptLoss: mark === 'unset' || mark === 'needless', isUnattended: true })
 }
@@ -46,7 +46,7 @@ export async function followSite(op: Operation, sentinel: Peer): Promise<void> {
 export async function listPods(op: Operation): Promise<Members> {
   const now = await op.site()
   const isAbsent = (pod: Members[number]): boolean =>
-    memberAt(now, pod).fields === null && !entryOf(now.record?.members ?? [], pod)
+    memberAt(now, pod).info === null && !entryOf(now.record?.members ?? [], pod)
   const pods = op.options.seeds!.filter(pod => !isAbsent(pod))
   await changeMembers(op, present => wantedOf(present, pods))
   return op.options.seeds!.filter(isAbsent)

@@ -5,20 +5,12 @@ import { typeNames } from '../../../server/rdb/types/all.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
 import { BUILT_IN_MODULES } from '../../../shared/config/built-in-modules.ts'
 import { isBuiltIn, refuseModule } from '../../../shared/config/modules.ts'
+import { type Fields, parsePairs, parseRows } from '../../../shared/health/fields.ts'
 import { Connections } from '../../deployment/connections.ts'
+import { callsIn, type Info, readInfo } from '../../deployment/info.ts'
 import { surveySites } from '../../deployment/survey.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Address } from '../connect/address.ts'
-import {
-  type Fields,
-  isSentinel,
-  keyCount,
-  linesOf,
-  parseInfo,
-  parsePairs,
-  parseRows,
-  product,
-} from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import type { Kind } from '../connect/log-in.ts'
 import { Declined } from '../connect/questioner.ts'
@@ -42,7 +34,7 @@ export async function checkLive(target: Target, scans: boolean, findings: Findin
     Session.with(address, kind, target, session => checkProcess(session, withKeys, findings))
   if (!target.sentinels && target.addresses.length <= 1) {
     const { address, through } = await locate(target, true)
-    const isServer = async (session: Session) => !isSentinel(await session.info('server'))
+    const isServer = async (session: Session) => !(await session.info('server')).isSentinel
     if (through === null && (await Session.with(address, 'either', target, isServer))) {
       return check(address, 'either', scans)
     }
@@ -59,8 +51,8 @@ export async function checkLive(target: Target, scans: boolean, findings: Findin
 async function checkProcess(session: Session, withKeys: boolean, findings: Findings): Promise<void> {
   const { where } = session
   const info = await session.info()
-  const program = isSentinel(info) ? 'sentinel' : 'server'
-  const major = Number.parseInt(info.redis_version ?? '', 10)
+  const program = info.isSentinel ? 'sentinel' : 'server'
+  const major = Number.parseInt(info.redisVersion ?? '', 10)
   /** The reply; null if it is refused, which is a finding unless the command came after `since`. */
   const read = async <T>(what: string, since: number, words: string[], binary = false): Promise<T | null> => {
     if (major < since) return null
@@ -76,13 +68,13 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
     program,
     findings,
   )
-  const keys = program === 'sentinel' ? 'a sentinel' : count(keyCount(info), 'key')
+  const keys = program === 'sentinel' ? 'a sentinel' : count(info.keys, 'key')
   findings.checked.push(
-    `${where}: ${product(info)}, ${keys}${withKeys || program === 'sentinel' ? '' : ' (not scanned)'}`,
+    `${where}: ${info.product}, ${keys}${withKeys || program === 'sentinel' ? '' : ' (not scanned)'}`,
   )
   if (program === 'sentinel') return
   checkCalls(
-    parseInfo((await read<string>('the commands', 0, ['INFO', 'commandstats'])) ?? ''),
+    readInfo((await read<string>('the commands', 0, ['INFO', 'commandstats'])) ?? ''),
     where,
     findings,
   )
@@ -93,21 +85,21 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
       'blocker',
       'version',
       where,
-      `Holdfast cannot read the version of RDB of ${product(info)}; 'rdb-version-check relaxed' tries it.`,
+      `Holdfast cannot read the version of RDB of ${info.product}; 'rdb-version-check relaxed' tries it.`,
     )
   }
   for (const library of parseRows(await read('the functions', 7, ['FUNCTION', 'LIST']))) {
     if (lowerCase(library.engine ?? '') === 'lua') continue
     findings.add('blocker', 'module', where, `The library ${library.library_name} is not written in Lua.`)
   }
-  const bytes = Number(info.used_memory_dataset)
+  const bytes = info.memory.dataset
   if (bytes > CAPACITY_MAX) {
     const sizes = `${size(bytes)}, and Holdfast holds ${size(CAPACITY_MAX)} at most`
     findings.add('blocker', 'data', where, `The data takes ${sizes}.`)
-  } else if (bytes > capacityFor(Number(info.maxmemory) || 0)) {
+  } else if (bytes > capacityFor(info.memory.max || 0)) {
     findings.add('blocker', 'data', where, `The data takes ${size(bytes)}: set a maxmemory above that.`)
   }
-  if (info.cluster_enabled === '1')
+  if (info.isCluster)
     findings.add('note', 'data', where, 'It is one node of a cluster: check each of the others too.')
   const modules = parseRows(await read('the modules', 4, ['MODULE', 'LIST']))
   checkModules(modules, where, findings)
@@ -128,11 +120,11 @@ async function checkProcess(session: Session, withKeys: boolean, findings: Findi
 }
 
 /** Counts reach back to the server's start, or to CONFIG RESETSTAT. */
-function checkCalls(stats: Fields, where: string, findings: Findings): void {
+function checkCalls(stats: Info, where: string, findings: Findings): void {
   const commands = commandsOf('server')
-  for (const [name, { calls }] of linesOf(stats, /^cmdstat_(.*)$/)) {
-    if (Number(calls) === 0 || commands.get(lowerCase(name)) !== undefined) continue
-    const called = `${upperCase(name.replace('|', ' '))}, called ${count(Number(calls), 'time')}`
+  for (const [name, calls] of callsIn(stats)) {
+    if (commands.get(lowerCase(name)) !== undefined) continue
+    const called = `${upperCase(name.replace('|', ' '))}, called ${count(calls, 'time')}`
     findings.add('blocker', 'command', where, `Holdfast lacks ${called}.`)
   }
 }
@@ -154,7 +146,7 @@ function checkModules(modules: Fields[], where: string, findings: Findings): voi
 }
 
 /** TYPE does not count as a use of the key. */
-async function scanTypes(session: Session, info: Fields, findings: Findings): Promise<void> {
+async function scanTypes(session: Session, info: Info, findings: Findings): Promise<void> {
   const unsupported = new KeysByType()
   const known = new Set([...typeNames, 'none'])
   const must = <T>(reply: T | Declined): T => {
@@ -162,8 +154,8 @@ async function scanTypes(session: Session, info: Fields, findings: Findings): Pr
     return reply
   }
   try {
-    for (const [db] of linesOf(info, /^db(\d+)$/)) {
-      if (db !== '0') must(await session.request(['SELECT', db]))
+    for (const { db } of info.databases) {
+      if (db !== 0) must(await session.request(['SELECT', String(db)]))
       let cursor = '0'
       do {
         const [next, keys] = must(

@@ -1,13 +1,14 @@
 /** Finds the one server that a target means. It asks only the target, so an application's rights suffice. */
 
+import { addressIn, type Fields, hasFlag, parseRows } from '../../../shared/health/fields.ts'
 import type { LocalAppliance } from '../../appliance/local.ts'
 import { Connections } from '../../deployment/connections.ts'
+import { readClusterInfo } from '../../deployment/info.ts'
 import { askSeeds, onlyName, primariesAt, type Seed } from '../../deployment/seeds.ts'
 import { beforeShards, infoOfProxy } from '../../deployment/shard-proxies.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SERVER_PORT } from './address.ts'
-import { addressIn, type Fields, hasFlag, isSentinel, parseInfo, parseRows } from './fields.ts'
 import { Session } from './session.ts'
 import type { Target } from './target.ts'
 
@@ -64,8 +65,8 @@ export async function locate(target: Target, direct = false): Promise<Located> {
 async function localMember(appliance: LocalAppliance, target: Target): Promise<Address> {
   appliance.expectRunning()
   const rank = async (session: Session) => {
-    const isMember = Number(parseInfo(await session.textOf('CLUSTER', 'INFO')).cluster_slots_assigned) > 0
-    return isMember ? 1 + Number(parseInfo(await session.textOf('INFO', 'replication')).role === 'master') : 0
+    const isMember = readClusterInfo(await session.textOf('CLUSTER', 'INFO')).assignedSlots > 0
+    return isMember ? 1 + Number((await session.infoIfAllowed('replication')).role === 'primary') : 0
   }
   let member: Address | undefined
   for (const node of appliance.running) {
@@ -82,7 +83,7 @@ async function askIfSentinel(session: Session): Promise<Seed | null> {
   if (info instanceof Mistake) return null
   const proxy = beforeShards(session.where, info)
   if (proxy !== undefined) throw proxy
-  return isSentinel(info) ? askSentinel(session) : null
+  return info.isSentinel ? askSentinel(session) : null
 }
 
 /** The replicas that a sentinel sees up and linked, the most advanced first. */

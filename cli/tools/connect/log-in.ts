@@ -5,7 +5,6 @@
 import { knock } from '../../../shared/resp/knock.ts'
 import { Refused, sentence } from '../failure.ts'
 import type { Address, Login } from './address.ts'
-import { parseInfo } from './fields.ts'
 import type { Questioner } from './questioner.ts'
 import type { Target } from './target.ts'
 
@@ -22,7 +21,7 @@ type Taken = Promise<Login | undefined>
 export async function logIn(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
   const taken = await offerLogins(peer, address, kind, target)
   if (target.appliance?.nodeAt(address) !== undefined)
-    target.appliance.expectNode(address, parseInfo(await peer.textOf('INFO', 'server')).process_id)
+    target.appliance.expectNode(address, (await peer.infoIfAllowed('server')).pid)
   return taken
 }
 

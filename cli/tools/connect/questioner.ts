@@ -1,6 +1,7 @@
 /** The ways to ask a process, over any connection that can carry a request. */
+
+import { type Info, readInfo } from '../../deployment/info.ts'
 import { Refused, sentence } from '../failure.ts'
-import { type Fields, parseInfo } from './fields.ts'
 
 /** An error reply. */
 export class Declined {
@@ -48,7 +49,12 @@ export abstract class Questioner {
     return reply instanceof Declined ? reply.text : String(reply)
   }
 
-  async info(...sections: string[]): Promise<Fields> {
-    return parseInfo(String(await this.ask('INFO', ...sections)))
+  async info(...sections: string[]): Promise<Info> {
+    return readInfo(String(await this.ask('INFO', ...sections)))
+  }
+
+  /** It tells nothing if the reply is an error. */
+  async infoIfAllowed(...sections: string[]): Promise<Info> {
+    return readInfo(await this.textOf('INFO', ...sections))
   }
 }

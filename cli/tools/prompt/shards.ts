@@ -1,5 +1,4 @@
 /** `holdfast cli` in a cluster, where one node has only a part of the keys. */
-import { parseInfo } from '../connect/fields.ts'
 import { type Session, textOf } from '../connect/session.ts'
 
 /** Commands about all keys, which a node runs on its own ones. */
@@ -7,8 +6,8 @@ export const ABOUT_ALL_KEYS = /^(keys|scan|dbsize|randomkey|flushall|flushdb)( |
 
 /** A user who may not run INFO may run HELLO. */
 export async function isClusterNode(session: Session): Promise<boolean> {
-  const { cluster_enabled: enabled } = parseInfo(await session.textOf('INFO', 'cluster'))
-  if (enabled !== undefined) return enabled === '1'
+  const { isCluster } = await session.infoIfAllowed('cluster')
+  if (isCluster !== null) return isCluster
   const hello = await session.call('HELLO')
   return 'items' in hello && hello.items.some(item => textOf(item) === 'cluster')
 }

@@ -12,7 +12,8 @@ import {
   type ServerInfo,
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
-import { answers, isAt, type Server, type Watch } from '../../deployment/model.ts'
+import { type Info, readInfo } from '../../deployment/info.ts'
+import { answers, generationOf, isAt, type Server, type Watch } from '../../deployment/model.ts'
 import { found } from '../../members/found.ts'
 import { survivorsIn } from '../../members/founders.ts'
 import { Mistake } from '../../mistake.ts'
@@ -22,7 +23,6 @@ import { Refusal, silenceOf } from '../../operation/refusal.ts'
 import { type ActiveSite, activeSite } from '../../site/refusal.ts'
 import { appointment, byMostData, refuseUnfitSentinels, relocation, serving } from '../appoint.ts'
 import { addressText } from '../connect/address.ts'
-import { type Fields, keyCount } from '../connect/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { attempt } from '../failure.ts'
 import { count } from '../output.ts'
@@ -77,18 +77,17 @@ export function chooseSurvivor(
     throw new Refusal(`${named('intact').join(', ')} are intact, and elect a leader if they reach each other`)
   }
   const chosen = wanted === null ? (founder ?? ranked[0]!) : servers.find(({ address }) => address === wanted)
-  if (chosen?.info?.quorum_state === undefined)
+  const [info, latest] = [readInfo(chosen?.info ?? {}), readInfo(ranked[0]!.info!)]
+  if (chosen === undefined || info.quorum === null)
     throw new Refusal(`${wanted} is down or has quorum writes off`)
-  const position = ({ info }: typeof chosen) =>
-    `generation ${info!.quorum_generation}, epoch ${info!.quorum_data_epoch}, ` +
-    `offset ${info!.master_repl_offset}`
-  const losses = [`Going on with the data of ${chosen.address} (${position(chosen)}).`]
-  if (position(chosen) !== position(ranked[0]!)) {
-    losses.push(`${ranked[0]!.address} has later data (${position(ranked[0]!)}), which is discarded.`)
-  }
-  if (chosen.info.damage_withholds_data === '1') {
+  const position = ({ quorum, offset }: Info): string =>
+    `generation ${quorum!.generation}, epoch ${quorum!.dataEpoch}, offset ${offset}`
+  const losses = [`Going on with the data of ${chosen.address} (${position(info)}).`]
+  if (position(info) !== position(latest))
+    losses.push(`${ranked[0]!.address} has later data (${position(latest)}), which is discarded.`)
+  if (info.withholdsData) {
     losses.push(
-      `Its files are damaged, which leaves ${count(keyCount(chosen.info), 'key')}. If there are backups, ` +
+      `Its files are damaged, which leaves ${count(info.keys, 'key')}. If there are backups, ` +
         '"holdfast restore --at <a time before the stop> --replace" brings back the rest.',
     )
   }
@@ -107,11 +106,11 @@ export function chooseSurvivor(
  * @param servers the primary comes first
  */
 export function electableIn(servers: readonly ServerInfo[]): string | undefined {
-  const set = summarizeSyncSet(servers)
+  const [set, holders] = [summarizeSyncSet(servers), byLatestData(servers)]
   if (disputeIn(servers) !== null) return undefined
   const intact = set?.members.filter(({ state }) => state === 'intact') ?? []
-  if (set === null || intact.length < set.needed || Number(servers[0]!.info?.quorum_generation) > 0) return
-  return byLatestData(servers).find(({ info }) => info!.role !== 'master')?.address
+  if (set === null || intact.length < set.needed || holders.includes(servers[0]!)) return
+  return holders.find(({ info }) => readInfo(info!).role !== 'primary')?.address
 }
 
 /** Returns the new primary when the sentinels name it. The losses are warnings. */
@@ -122,7 +121,6 @@ export async function acceptLoss(op: Operation, wanted: string | null = null): P
   if (!hasSet && (await foundAgain(op, site, wanted))) return (await op.site()).primary!.where
   const survivor = await (hasSet ? continueSet : promoteLast)(op, watch, wanted)
   if (op.dryRun) return site.primary.where
-  const generationOf = ({ fields }: Server): number => Number(fields?.quorum_generation ?? 0)
   const ended = Math.max(...watch.servers.map(generationOf))
   // A sentinel's order may cross ours. Whoever leads the new generation has that server's data.
   const isWanted = (named: Server): boolean =>
@@ -132,18 +130,18 @@ export async function acceptLoss(op: Operation, wanted: string | null = null): P
     (await op.until(() => urge().then(() => serving(op, isWanted)), { gaveUp })).where
   if (hasSet) return untilServing()
   const session = await op.connections.session(survivor)
-  if ((await session.info('quorum')).quorum_state !== 'forming') return untilServing()
+  if ((await session.info('quorum')).quorum?.state !== 'forming') return untilServing()
   return foundWith(session, watch.servers.filter(answers).length, untilServing)
 }
 
 /** Only where no server that answers has anything, not even the record; returns whether that is so. */
 async function foundAgain(op: Operation, site: ActiveSite, wanted: string | null): Promise<boolean> {
   const { name, record, watch } = site
-  const infos = watch.servers.flatMap(({ fields }) => (fields ? [fields] : []))
-  if (infos.length === 0 || infos.some(info => info.deployment_id === undefined || info.deployment_record))
+  const infos = watch.servers.flatMap(({ info }) => info ?? [])
+  if (infos.length === 0 || infos.some(info => info.deploymentId === undefined || info.hasRecord))
     return false
   if (record === null) {
-    if (infos.some(info => info.deployment_state === 'unrecorded')) return false
+    if (infos.some(info => info.deploymentState === 'unrecorded')) return false
     throw new Refusal(`${name} is not founded (see "holdfast members found --help")`)
   }
   const { primary, replicas } = reportOf(watch)
@@ -177,32 +175,31 @@ async function continueSet(op: Operation, watch: Watch, wanted: string | null): 
 /** Where no server that answers has a sync set. */
 async function promoteLast(op: Operation, watch: Watch, wanted: string | null): Promise<Server> {
   const { name, primary, replicas } = reportOf(watch)
-  const named = watch.servers[0]!.fields
-  const isWiped = ['unfounded', 'outsider'].includes(named?.deployment_state ?? '')
-  if (named?.role === 'master' && named.quorum_state !== 'forming' && !isWiped)
+  const named = watch.servers[0]!.info
+  const isWiped = ['unfounded', 'outsider'].includes(named?.deploymentState ?? '')
+  if (named?.role === 'primary' && named.quorum?.state !== 'forming' && !isWiped)
     throw new Refusal(`${primary.address} is the primary of ${name}, and there is no loss to accept`)
   refuseUnseen([primary, ...replicas])
   const real = unknownPrimary(watch)
   if (real !== undefined) throw new Refusal(`the servers follow ${real} (see "holdfast status")`)
-  const ranked = watch.servers.filter(answers).sort((a, b) => byMostData(a.fields!, b.fields!))
+  const ranked = watch.servers.filter(answers).sort((a, b) => byMostData(a.info!, b.info!))
   const chosen = wanted === null ? ranked[0] : ranked.find(({ where }) => where === wanted)
   if (chosen === undefined)
     throw new Refusal(wanted === null ? `no server of ${name} answers` : `${wanted} is down`)
   const isNamed = chosen === watch.servers[0]
   if (!isNamed) await refuseUnfitSentinels(op, watch)
-  if (chosen.fields!.master_diverged === '1')
-    await refuseWithoutConfig(op, chosen, 'replica-promote-diverged yes')
+  if (chosen.info!.hasDiverged) await refuseWithoutConfig(op, chosen, 'replica-promote-diverged yes')
   const steps = [...appointment(op, watch, chosen, ranked), ...(isNamed ? [] : relocation(op, watch, chosen))]
   if (op.dryRun) await op.perform(steps)
-  else await evenIfDiverged(await op.connections.session(chosen), chosen.fields!, () => op.perform(steps))
-  const keys = count(keyCount(chosen.fields!), 'key')
+  else await evenIfDiverged(await op.connections.session(chosen), chosen.info!, () => op.perform(steps))
+  const keys = count(chosen.info!.keys, 'key')
   op.warn(`Going on with the data of ${chosen.where} (${keys}). Writes that it had not received are lost.`)
   return chosen
 }
 
 /** Runs `promote`, for which a replica that has failed to apply a command needs leave. */
-export async function evenIfDiverged(server: Questioner, info: Fields, promote: () => Promise<unknown>) {
-  if (info.master_diverged !== '1') return void (await promote())
+export async function evenIfDiverged(server: Questioner, info: Info, promote: () => Promise<unknown>) {
+  if (!info.hasDiverged) return void (await promote())
   const allow = (value: string) => server.ask('CONFIG', 'SET', 'replica-promote-diverged', value)
   await allow('yes')
   await promote().finally(() => allow('no'))

@@ -1,5 +1,5 @@
 /** Lets a primary that has lost its replicas for good found a sync set without them. */
-import { parsePairs } from '../connect/fields.ts'
+import { parsePairs } from '../../../shared/health/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 
 const LEAST = 'quorum-min-servers'
@@ -14,10 +14,10 @@ export async function foundWith<T>(
   size: number,
   untilLed: (urge: () => Promise<void>) => Promise<T>,
 ): Promise<T> {
-  const hasId = (await primary.info('replication')).deployment_id !== undefined
+  const hasId = (await primary.info('replication')).deploymentId !== undefined
   const urge = async (): Promise<void> => {
-    const { quorum_state, quorum_absent_servers } = await primary.info('quorum')
-    if (quorum_state === 'forming' && (quorum_absent_servers || hasId))
+    const { quorum } = await primary.info('quorum')
+    if (quorum?.state === 'forming' && (quorum.missesServers || hasId))
       await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
   }
   if (hasId) return untilLed(urge)

@@ -3,7 +3,6 @@
  * refuses a mode that it cannot keep; the rest only makes the configuration files agree.
  */
 
-import { answerOf } from '../../../shared/health/observation.ts'
 import { MODE_UNCONFIRMED } from '../../../shared/replication/remedies.ts'
 import { isFedBy, type Server, type Shard } from '../../deployment/model.ts'
 import { loadingOf, refuseOutdated } from '../../members/enlist.ts'
@@ -37,9 +36,9 @@ export async function switchMode(op: Operation, mode: string): Promise<boolean> 
   const { servers, watch } = await op.shard()
   expectOwnPrimary(watch?.newest.primary['site-role'], 'A change of the mode')
   const primary = servers[0]!
-  const { where, answer: info } = primary
-  if (info instanceof Mistake) throw new Mistake(`The primary cannot be asked. ${info.message}`)
-  if (info.role !== 'master') throw new Mistake(`${where} has just become a replica; try again.`)
+  const { where, answer, info } = primary
+  if (answer instanceof Mistake) throw new Mistake(`The primary cannot be asked. ${answer.message}`)
+  if (info!.role !== 'primary') throw new Mistake(`${where} has just become a replica; try again.`)
   if (lacksMode(primary) && mode !== 'no')
     throw new Mistake(
       `The primary ${where} is Redis, Valkey or an earlier Holdfast: it has no quorum writes.`,
@@ -83,19 +82,17 @@ async function setMode(op: Operation, server: Server, mode: string): Promise<voi
 }
 
 /** Redis and Valkey have no such directive, and would not start with it. */
-function lacksMode({ fields }: Server): boolean {
-  return fields !== null && fields.quorum_mode === undefined
+function lacksMode({ info }: Server): boolean {
+  return info?.quorumMode === null
 }
 
 /** Null when the primary keeps the mode, and its members that answer have heard of it. */
 function obstacleTo(op: Operation, mode: string, { servers }: Shard): string | null {
-  const primary = answerOf(servers[0]!)
+  const primary = servers[0]!.info
   if (primary === null) return 'the primary does not answer'
-  if ((primary.quorum_mode ?? 'no') !== mode || (mode !== 'no' && primary.quorum_state !== 'leader')) {
-    return primary.quorum_trouble || `the primary has the mode ${primary.quorum_mode}`
+  if ((primary.quorumMode ?? 'no') !== mode || (mode !== 'no' && !primary.quorum?.isLeader)) {
+    return primary.quorum?.trouble || `the primary has the mode ${primary.quorumMode}`
   }
-  const behind = servers.find(
-    ({ fields }) => fields?.quorum_state === 'follower' && fields.quorum_mode !== mode,
-  )
+  const behind = servers.find(({ info }) => info?.quorum?.state === 'follower' && info.quorumMode !== mode)
   return behind === undefined ? null : (loadingOf(op, behind) ?? `${behind.where} has not heard of it`)
 }

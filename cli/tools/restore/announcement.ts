@@ -105,14 +105,14 @@ export async function tellUndo(
   flags: RestoreFlags,
 ): Promise<void> {
   const { before } = destinations[0]!
-  if (before.backup_location === undefined) return
+  if (before.backup === null) return
   if ((await Promise.all(destinations.map(each => each.awaitBackups()))).includes(undefined))
     warn('The backups lack the present state of the target; until they have it, this cannot be undone.')
   if (flags.quiet) return
   const { from, match, onlyDb } = flags
-  const isOwnStore = (from ?? before.backup_location) === before.backup_location
+  const isOwnStore = (from ?? before.backup.location) === before.backup.location
   const access = isOwnStore ? flagsText(flags, 's3Endpoint', 's3Auth', 'credentialsFile', 'keyFile') : ''
-  const at = `--at ${timeText(undoMs || Number(before.server_time_usec) / 1000)}${access}`
+  const at = `--at ${timeText(undoMs || before.timeMs)}${access}`
   // After a selection, --replace would also take back what clients have written to other keys.
   if (!isSelection(flags))
     return warn(`"holdfast restore --replace ${at}" undoes this, and all later writes.`)

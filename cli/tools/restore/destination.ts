@@ -11,12 +11,12 @@ import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { catchUp } from '../../backups/catch-up.ts'
+import { type Info, readInfo } from '../../deployment/info.ts'
 import { randomHex } from '../../io/ports.ts'
 import { Mistake } from '../../mistake.ts'
 import { until } from '../../operation/patience.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
 import type { Address } from '../connect/address.ts'
-import { type Fields, isOurs, keyCount, listedReplicas, parseInfo, product } from '../connect/fields.ts'
 import { Session, textOf } from '../connect/session.ts'
 import type { Target } from '../connect/target.ts'
 import { attempt, sentence } from '../failure.ts'
@@ -37,7 +37,7 @@ type Slots = ReadonlySet<number> | null
 export class Destination {
   readonly session: Session
   /** Its INFO before the restore. */
-  readonly before: Fields
+  readonly before: Info
   /** The longest argument that it accepts. */
   readonly maxBulkBytes: number
   /** Whether strings may be sent in batches; known after `dryRun`. */
@@ -58,14 +58,14 @@ export class Destination {
   /** A request that must wait until the server has been emptied. */
   private postponed: (string | Buffer)[] | null = null
 
-  private constructor(session: Session, before: Fields, maxBulkBytes: number, slots: Slots) {
+  private constructor(session: Session, before: Info, maxBulkBytes: number, slots: Slots) {
     this.session = session
     this.slots = slots
     this.before = before
-    this.isWide = isWideRelease(before.redis_version, before.valkey_version)
-    this.evictedBefore = Number(before.evicted_keys)
+    this.isWide = isWideRelease(before.redisVersion, before.valkeyVersion)
+    this.evictedBefore = before.memory.evictedKeys
     this.maxBulkBytes = maxBulkBytes
-    this.replicas = listedReplicas(before).filter(({ state }) => state === 'online').length
+    this.replicas = before.replicas.filter(({ isOnline }) => isOnline).length
   }
 
   static async open(address: Address, target: Target, slots: Slots = null): Promise<Destination> {
@@ -87,19 +87,18 @@ export class Destination {
     for (;;) {
       const reply = await attempt(session.reply())
       if (reply instanceof Mistake) return true
-      const { role } = parseInfo(textOf(reply))
-      if (role !== undefined) return role !== 'master'
+      const { role } = readInfo(textOf(reply))
+      if (role !== null) return role !== 'primary'
     }
   }
 
   private static async of(session: Session, slots: Slots): Promise<Destination> {
     const info = await session.info()
-    if (info.role === undefined) throw new Mistake(`${session.where} is a sentinel, not a server.`)
-    if (info.cluster_enabled === '1' && slots === null)
-      throw new InCluster(`${session.where} is in cluster mode.`)
-    expectOwnPrimary(info.site_role, 'Loading data')
-    if (info.role !== 'master') {
-      const primary = `${info.master_host}:${info.master_port}`
+    if (info.role === null) throw new Mistake(`${session.where} is a sentinel, not a server.`)
+    if (info.isCluster && slots === null) throw new InCluster(`${session.where} is in cluster mode.`)
+    expectOwnPrimary(info.site?.role, 'Loading data')
+    if (info.role !== 'primary') {
+      const primary = `${info.link?.host}:${info.link?.port}`
       throw new Mistake(`${session.where} is a replica; name its primary, ${primary}, or a sentinel.`)
     }
     const limits = [
@@ -127,7 +126,7 @@ export class Destination {
   /** Waits until its backups have the present state, and returns their timeline; undefined if they lag. */
   async awaitBackups(): Promise<string | undefined> {
     const { info, lag } = await catchUp(this.session)
-    return lag === null ? info.backup_timeline : undefined
+    return lag === null ? info.backup?.timeline : undefined
   }
 
   get isShard(): boolean {
@@ -159,24 +158,23 @@ export class Destination {
 
   /** A value as RESTORE takes it here. Valkey has a form of its own for hash fields that expire. */
   payloadOf(values: Values, home: ValueOwner): Uint8Array {
-    const isValkeys = this.before.valkey_version !== undefined && featuresOfValue(values, home).fieldExpiry
+    const isValkeys = this.before.valkeyVersion !== undefined && featuresOfValue(values, home).fieldExpiry
     const target = isValkeys ? TARGETS['valkey-9'] : TARGETS.auto
     return dumpValue(values, home, true, this.isWide ? wide(target) : target)
   }
 
   /** By the server's clock, when the restore began. */
   hasPassed(expireAtMs: number): boolean {
-    return expireAtMs >= 0 && expireAtMs * 1000 < Number(this.before.server_time_usec ?? 0)
+    return expireAtMs >= 0 && expireAtMs < this.before.timeMs
   }
 
   /** What it holds, in words; null for nothing. */
   async holdings(): Promise<string | null> {
     const { dbs } = this
-    const info = await this.session.info()
-    const keys = keyCount(
-      dbs === null
-        ? info
-        : Object.fromEntries(Object.entries(info).filter(([name]) => dbs.some(db => name === `db${db}`))),
+    const { databases } = await this.session.info()
+    const keys = databases.reduce(
+      (sum, { db, keys }) => sum + (dbs === null || dbs.includes(db) ? keys : 0),
+      0,
     )
     if (keys > 0) return count(keys, 'key')
     if (dbs !== null) return null
@@ -260,8 +258,8 @@ export class Destination {
   }
 
   private whyUnreadable(what: string, features: Features): string {
-    const refusal = `${product(this.before)} cannot read values such as ${what}`
-    const isValkey = this.before.valkey_version !== undefined
+    const refusal = `${this.before.product} cannot read values such as ${what}`
+    const isValkey = this.before.valkeyVersion !== undefined
     const later = lacking(TARGETS['redis-7.2'], features).map(({ words }) => words)
     if (later.length === 0) return refusal
     if (features.arrays) return `${refusal}, because it has no arrays; restore into Holdfast or Redis 8.8`
@@ -286,7 +284,7 @@ export class Destination {
     // Before Redis 7 there are no functions to delete.
     if (error === null || (isEmpty && error.startsWith('ERR unknown command'))) return
     if (flushes && error.startsWith('OOM')) this.postponed = request
-    else if (isOurs(this.before) && error.startsWith('ERR unknown command'))
+    else if (this.before.isOurs && error.startsWith('ERR unknown command'))
       warn(`${this.session.where} has FUNCTION renamed away, and keeps the functions that it has.`)
     else
       throw new Mistake(sentence(`${this.session.where} refused the functions, and is unchanged: ${error}`))
@@ -303,8 +301,8 @@ export class Destination {
       throw new Mistake(sentence(`${session.where} deletes no keys: ${way.refusal}`))
     await empty(session, this.dbs, way)
     const freeing = async (): Promise<string | null> =>
-      Number((await session.info()).lazyfree_pending_objects) > 0 ? 'it frees memory' : null
-    if (Number(this.before.maxmemory) > 0)
+      (await session.info()).memory.isFreeing ? 'it frees memory' : null
+    if (this.before.memory.max > 0)
       await attempt(until(freeing, { waitMs: session.patienceMs, strict: true }))
     await this.ignoreEvictions()
     const error = this.postponed && (await session.errorOf(...this.postponed))
@@ -313,7 +311,7 @@ export class Destination {
 
   /** Those so far have taken no restored key. A full cache evicts until the restore is announced. */
   async ignoreEvictions(): Promise<void> {
-    this.evictedBefore = Number((await this.session.info()).evicted_keys)
+    this.evictedBefore = (await this.session.info()).memory.evictedKeys
   }
 
   /** Lets the replicas catch up, so that the primary does not drop them for their backlog. */
@@ -331,12 +329,12 @@ export class Destination {
   async secure(): Promise<string[]> {
     await this.awaitReplicas()
     const after = await this.session.info()
-    if (after.role !== 'master') throw new Mistake(`${this.session.where} has stopped being the primary.`)
+    if (after.role !== 'primary') throw new Mistake(`${this.session.where} has stopped being the primary.`)
     this.expectKeysToStay(after)
-    const behind = listedReplicas(this.before).length - this.replicas
+    const behind = this.before.replicas.length - this.replicas
     if (behind > 0)
       warn(`Not confirmed by ${count(behind, 'replica')}; avoid a failover until all are in sync.`)
-    const onDisk = after.aof_enabled === '1' ? await this.syncAof() : await this.save()
+    const onDisk = after.files.hasAof ? await this.syncAof() : await this.save()
     return [
       onDisk ? 'on its disk' : '',
       this.replicas > 0 ? `on ${count(this.replicas, 'replica')}` : '',
@@ -344,16 +342,15 @@ export class Destination {
   }
 
   /** Holdfast allows more than its maxmemory until this connection ends. */
-  private expectKeysToStay(after: Fields): void {
+  private expectKeysToStay({ memory }: Info): void {
     const { where } = this.session
-    const evicted = Number(after.evicted_keys) - this.evictedBefore
+    const evicted = memory.evictedKeys - this.evictedBefore
     if (evicted > 0) throw new Mistake(`${where} has evicted ${count(evicted, 'key')} for its maxmemory.`)
-    const maxmemory = Number(after.maxmemory) || Infinity
-    const passing = Number(after.mem_not_counted_for_evict) + Number(after.mem_clients_normal)
-    const excess = Number(after.used_memory) - passing - maxmemory
+    const maxmemory = memory.max || Infinity
+    const excess = memory.counted - memory.clients - maxmemory
     if (!(excess > 0)) return
     const above = `${where} is ${size(excess)} above its maxmemory`
-    if (after.maxmemory_policy === 'noeviction') warn(`${above}, and refuses writes.`)
+    if (memory.policy === 'noeviction') warn(`${above}, and refuses writes.`)
     else if (excess < EXCESS_SHARE * maxmemory) warn(`${above}, and will evict keys.`)
     else throw new Mistake(`${above}, and will evict keys.`)
   }
@@ -369,15 +366,15 @@ export class Destination {
   private async save(): Promise<boolean> {
     const { session } = this
     if (!(await setting(session, 'save'))) return false
-    const saving = async (): Promise<Fields | string> => {
+    const saving = async (): Promise<Info | string> => {
       const info = await session.info()
-      return info.rdb_bgsave_in_progress === '1' || info.aof_rewrite_in_progress === '1' ? 'it saves' : info
+      return info.files.isSaving || info.files.isRewriting ? 'it saves' : info
     }
-    const idle = (): Promise<Fields> => until(saving, { waitMs: Infinity, strict: true })
+    const idle = (): Promise<Info> => until(saving, { waitMs: Infinity, strict: true })
     await idle()
     const error = await session.errorOf('BGSAVE')
     const hasBegun = error === null || error.includes('already in progress')
-    if (hasBegun && (await idle()).rdb_last_bgsave_status === 'ok') return true
+    if (hasBegun && (await idle()).files.hasSaved) return true
     warn(`${session.where} could not save the restored data; its log says why.`)
     return false
   }

@@ -39,7 +39,7 @@ export class Destinations implements Disposable {
   confineTo(flushes: readonly ShardFlush[]): void {
     const shards = flushes.filter(({ keys }) => keys > 0).map(({ history }) => history.shard)
     for (const each of this.all) {
-      const own = shardOf(each.before.backup_history ?? '')
+      const own = shardOf(each.before.backup?.folder ?? '')
       const isHit = !each.isShard || shards.includes(UNSHARDED) || shards.includes(own)
       each.confine({ dbs: isHit ? dbsOf(flushes) : [], slots: null }, false)
     }

@@ -1,7 +1,8 @@
 /** Deletes the data of a primary, also where FLUSHALL and FLUSHDB are renamed away or forbidden. */
+
+import { indexNamesIn } from '../../deployment/info.ts'
 import { Mistake } from '../../mistake.ts'
-import { linesOf, parseInfo } from '../connect/fields.ts'
-import { type Session, textOf } from '../connect/session.ts'
+import type { Session } from '../connect/session.ts'
 import { errorIn, listIn, Pipeline, type Value } from '../connect/values.ts'
 import { sentence } from '../failure.ts'
 import type { Scope } from './key-filter.ts'
@@ -44,10 +45,9 @@ async function indexNames(session: Session): Promise<string[] | Refusal> {
   const [reply] = await session.exchange(new Pipeline().add(['FT._LIST']))
   const error = errorIn(reply)
   if (error === null) return listIn(reply)
-  const info = parseInfo(textOf(await session.call('INFO', 'everything')))
-  const rows = linesOf(info, /^search_index_(.*)$/).filter(([, { docs }]) => docs !== undefined)
-  if (rows.length < Number(info.search_number_of_indexes)) return { refusal: withoutArguments(error) }
-  return rows.map(([name]) => decodeURIComponent(name))
+  const info = await session.infoIfAllowed('everything')
+  const names = indexNamesIn(info)
+  return names.length < (info.indexes ?? 0) ? { refusal: withoutArguments(error) } : names
 }
 
 function withoutArguments(error: string): string {
@@ -57,7 +57,7 @@ function withoutArguments(error: string): string {
 export async function empty(session: Session, dbs: Scope['dbs'], way: Way): Promise<void> {
   if (way === 'FLUSHALL') return session.ask('FLUSHALL', 'ASYNC')
   // Database 0 may have indexes without keys.
-  const all = dbs ?? new Set([0, ...linesOf(await session.info(), /^db(\d+)$/).map(([db]) => Number(db))])
+  const all = dbs ?? new Set([0, ...(await session.info()).databases.map(({ db }) => db)])
   for (const db of all) {
     await session.ask('SELECT', String(db))
     if (way === 'FLUSHDB') await session.ask('FLUSHDB', 'ASYNC')

@@ -16,7 +16,6 @@ import { timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
 import { until } from '../../operation/patience.ts'
 import { sizeArenas } from '../arena-size.ts'
-import { keyCount } from '../connect/fields.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
@@ -83,7 +82,7 @@ export async function restore(
     return code
   }
   const undoMs = await announcement.begin(all, opened)
-  for (const each of all) if (Number(each.before.maxmemory) > 0) await each.ignoreEvictions()
+  for (const each of all) if (each.before.memory.max > 0) await each.ignoreEvictions()
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
   else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
@@ -97,7 +96,7 @@ export async function restore(
 
 /** What fits the target then fits here, and takes as much memory as it will there. */
 function sizeArenasLike(all: readonly Destination[]): void {
-  for (const { before } of all) sizeArenas(Number(before.mem_capacity) || 0)
+  for (const { before } of all) sizeArenas(before.memory.capacity ?? 0)
 }
 
 /** Before a build, which may outlast the connections. */
@@ -117,16 +116,16 @@ async function lookAt(
   }
   // What is in the way of an undo depends on the flush.
   if (!flags.beforeFlush) await refuseEarly(early)
-  const archiving = early.all.filter(({ before }) => (flags.from || flags.history) && before.backup_location)
+  const archiving = early.all.filter(({ before }) => (flags.from || flags.history) && before.backup)
   const timelines = await Promise.all(archiving.map(each => each.awaitBackups()))
   const lagging = archiving[timelines.indexOf(undefined)]
   const [first] = early.all
   return {
     site: first && (await askTerms(first.session, first.before)),
-    folder: archiving[0]?.before.backup_history,
+    folder: archiving[0]?.before.backup?.folder,
     lag: lagging ? `The backups lack the last writes of ${lagging.session.where}.` : null,
     timelines: timelines.filter(timeline => timeline !== undefined),
-    isEmpty: early.all.every(({ before }) => keyCount(before) === 0),
+    isEmpty: early.all.every(({ before }) => before.keys === 0),
     pin: announcement.pin,
     async admit(flushes: readonly ShardFlush[] | null): Promise<void> {
       using present = new Destinations()

@@ -11,7 +11,6 @@ import { typeOf } from '../../../server/values/type-numbers.ts'
 import { LARGE } from '../../../server/values/value-owner.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
-import { type Fields, isOurs, keyCount, parseInfo, product } from '../connect/fields.ts'
 import { textOf } from '../connect/session.ts'
 import { size } from '../output.ts'
 import { readRdb, type Visited } from '../rdb-file.ts'
@@ -56,8 +55,8 @@ export class Footprint {
   constructor(destination: Destination) {
     const { before } = destination
     this.destination = destination
-    this.isLimited = Number(before.maxmemory) > 0
-    if (!isOurs(before)) this.extra = PEER_BYTES[/ [2-7]\./.test(product(before)) ? 'old' : 'new']
+    this.isLimited = before.memory.max > 0
+    if (!before.isOurs) this.extra = PEER_BYTES[/ [2-7]\./.test(before.product) ? 'old' : 'new']
   }
 
   get tables(): number {
@@ -89,10 +88,6 @@ export class Footprint {
   }
 }
 
-function sumOf(info: Fields, ...names: string[]): number {
-  return names.reduce((sum, name) => sum + (Number(info[name]) || 0), 0)
-}
-
 /** @throws Mistake */
 export async function expectRoom(
   destination: Destination,
@@ -105,21 +100,22 @@ export async function expectRoom(
   const { records, tables, largest } = footprint
   if (records === 0) return
   const info = await session.info()
-  const maxmemory = Number(info.maxmemory) || Infinity
-  const evicts = info.maxmemory_policy !== 'noeviction'
+  const { memory } = info
+  const backlogSize = info.backlogSize || 0
+  const maxmemory = memory.max || Infinity
+  const evicts = memory.policy !== 'noeviction'
   // A full server has taken one write too many, or has evicted just enough.
   const mayBeFull = pending !== null && (!evicts || opened.points !== undefined)
   const slack = mayBeFull
     ? SLACK_SHARE * maxmemory + tables / 2 + (evicts ? 0 : Math.min(largest, LAST_VALUE_MAX))
     : 0
-  const backlog = Math.min(sumOf(info, 'mem_replication_backlog'), sumOf(info, 'repl_backlog_size'))
-  const isLogged = info.repl_backlog_active === '1' && !(mayBeFull && (!evicts || flags.beforeFlush))
-  const keyBytes =
-    records + tables + (isLogged ? Math.min(records, sumOf(info, 'repl_backlog_size') - backlog) : 0)
-  const idle = sumOf(info, 'used_memory_startup', 'used_memory_scripts', 'mem_clients_normal') + backlog
-  const isEmptied = keyCount(info) === 0 || (flags.replace && dbs === null)
-  let others = isEmptied ? idle : sumOf(info, 'used_memory') - sumOf(info, 'mem_not_counted_for_evict')
-  const definitions = isOurs(info) ? metadata.filter(({ kind }) => kind === 'index') : []
+  const backlog = Math.min(memory.backlog, backlogSize)
+  const isLogged = info.hasBacklog && !(mayBeFull && (!evicts || flags.beforeFlush))
+  const keyBytes = records + tables + (isLogged ? Math.min(records, backlogSize - backlog) : 0)
+  const idle = memory.base + memory.clients + backlog
+  const isEmptied = info.keys === 0 || (flags.replace && dbs === null)
+  let others = isEmptied ? idle : memory.counted || 0
+  const definitions = info.isOurs ? metadata.filter(({ kind }) => kind === 'index') : []
   let indexed = 0
   if (definitions.length > 0 && idle + keyBytes <= maxmemory + slack) {
     const { indexBytes } = await import('./index-room.ts')
@@ -131,7 +127,7 @@ export async function expectRoom(
   const bytes = keyBytes + indexed
   if (idle + bytes > maxmemory + slack) others = idle
   else if (others + bytes > maxmemory + slack) {
-    const present = sumOf(parseInfo(await session.textOf('INFO', 'search')), 'search_used_memory_indexes')
+    const present = (await session.infoIfAllowed('search')).memory.indexes
     others -= flags.replace
       ? (await bytesInDbs(destination)) + (dbs!.includes(0) ? present : 0)
       : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)

@@ -104,7 +104,7 @@ function whoKeeps(name: string, members: readonly Member[]): string[] {
   const list = others.map(({ kind, where }) => `${kind} ${where}`).join(', ')
   const edit = releaseInAim() ? "change the chart's values" : 'edit their files and restart them'
   const way = name === 'requirepass' ? 'run "holdfast rotate-password"' : edit
-  const role = members[0]?.fields?.site_role
+  const role = members[0]?.info?.site?.role
   const staysHere = role !== undefined && (role !== 'active' || OF_SITE.test(name))
   return [
     ...(list === '' ? [] : [`These keep their own ${name} until you ${way}: ${list}.`]),

@@ -4,11 +4,11 @@ import { directiveName, isShared } from '../../../server/config/shared-directive
 import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
 import { hashRule } from '../../appliance/access.ts'
-import { answers, type Deployment, serversOf } from '../../deployment/model.ts'
+import type { Info } from '../../deployment/info.ts'
+import { answers, type Deployment, type Server, serversOf } from '../../deployment/model.ts'
 import { commandLine, releaseInAim, shellWord } from '../../hints.ts'
 import { Mistake } from '../../mistake.ts'
 import { helmSet } from '../../pod/chart-ways.ts'
-import { type Fields, isOurs, linesOf, listedReplicas } from '../connect/fields.ts'
 import type { Questioner } from '../connect/questioner.ts'
 import { attempt } from '../failure.ts'
 import { warn } from '../output.ts'
@@ -19,26 +19,18 @@ import { Setup } from './setup.ts'
 import { userHazards, userRevert, userWith } from './user-change.ts'
 import { isSecret, setFlag } from './values.ts'
 
-function situationOf(infos: readonly Fields[]): Situation {
-  const most = (of: (info: Fields) => number) => Math.max(...infos.map(of))
-  const sum = (...fields: (string | undefined)[]) =>
-    fields.reduce((all, field) => all + Number(field ?? 0), 0)
-  const bytes = most(info =>
-    sum(info.loading, info.cluster_slots_pfail, info.cluster_slots_fail) > 0
-      ? Number.POSITIVE_INFINITY
-      : sum(info.used_memory) - sum(info.mem_not_counted_for_evict),
-  )
-  const databases = most(info => 1 + Number(linesOf(info, /^db(\d+)$/).at(-1)?.[0] ?? -1))
-  const primaries = infos.filter(({ role }) => role === 'master')
-  const [memoryLimit] = infos
-    .map(info => ({ bytes: sum(info.mem_limit), isGiven: info.mem_limit_given === '1' }))
-    .filter(({ bytes }) => bytes > 0)
-    .sort((a, b) => a.bytes - b.bytes)
+function situationOf(servers: readonly Server[]): Situation {
+  const infos = servers.map(({ info }) => info!)
+  const most = (of: (info: Info) => number): number => Math.max(...infos.map(of))
+  const isPartial = servers.some(({ info, table }) => info!.isLoading || table?.clusterInfo.failingSlots)
+  const bytes = isPartial ? Number.POSITIVE_INFINITY : most(({ memory }) => memory.counted || 0)
+  const databases = most(info => 1 + (info.databases.at(-1)?.db ?? -1))
+  const primaries = infos.filter(({ role }) => role === 'primary')
   return {
     state: 'running',
-    memoryLimit,
-    replicas: Math.min(infos.length - 1, ...primaries.map(info => listedReplicas(info).length)),
-    connections: most(info => sum(info.connected_clients, info.connected_slaves, info.cluster_connections)),
+    memoryLimit: infos.flatMap(({ memory }) => memory.limit ?? []).sort((a, b) => a.bytes - b.bytes)[0],
+    replicas: Math.min(infos.length - 1, ...primaries.map(({ replicas }) => replicas.length)),
+    connections: most(({ connections }) => connections),
     contents: () => ({ bytes, databases }),
   }
 }
@@ -69,14 +61,13 @@ export async function previewDirectives(
   isOfUp: boolean,
 ): Promise<Preview> {
   const servers = serversOf(deployment).filter(answers)
-  const infos = servers.map(({ fields, table }) => ({ ...fields, ...table?.clusterInfo }))
-  const situation = situationOf(infos)
+  const situation = situationOf(servers)
   const setups = (await Promise.all(sessions.map(directivesLike('*')))).map(values => new Setup(values))
   const password = pairs.find(([name]) => directiveName(name!) === 'requirepass')?.[1]
   const others = pairs.filter(([name]) => directiveName(name!) !== 'requirepass')
   const hazards = setups.flatMap(setup => hazardsOf(setup, setup.with(others), situation))
   // Redis and Valkey have other directives that are fixed.
-  const ours = setups.filter((_, at) => isOurs(infos[at]!))
+  const ours = setups.filter((_, at) => servers[at]!.info!.isOurs)
   const fixed = pairs.find(([name = '']) => directiveName(name) && ours.some(setup => setup.isFixed(name)))
   if (fixed !== undefined)
     throw new Mistake(
@@ -106,7 +97,7 @@ export async function previewDirectives(
     reverts.push(...(await previewUser(sessions, 'default', rules)).reverts)
   }
   const setsLimit = pairs.some(([name]) => directiveName(name!) === 'maxmemory')
-  const least = Math.min(...infos.map(info => Number(info.mem_capacity ?? Infinity)))
+  const least = Math.min(...servers.map(({ info }) => info!.memory.capacity ?? Infinity))
   const advice = setsLimit ? capacityAdvice(setups[0]!.with(others).number('maxmemory'), least) : null
   if (advice !== null) warn(`Despite this maxmemory, ${advice}`)
   return { hazards, reverts }

@@ -9,7 +9,6 @@
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { parsePairs } from '../../../shared/health/fields.ts'
-import { readSiteRecord } from '../../../shared/replication/sites.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { answers, type Member, processesOf } from '../../deployment/model.ts'
 import { proxyMembersOf } from '../../deployment/shard-proxies.ts'
@@ -170,8 +169,8 @@ async function expectProxies(op: Operation, { absent, isFirst, members, processe
 }
 
 /** One that reads the file of a sentinel which is away goes on with the nodes' secret. */
-function hasOldLogin({ fields, host }: Member, absent: readonly Member[]): boolean {
-  return fields?.login === 'old' && !absent.some(each => each.kind === 'sentinel' && each.host === host)
+function hasOldLogin({ row, host }: Member, absent: readonly Member[]): boolean {
+  return row?.login === 'old' && !absent.some(each => each.kind === 'sentinel' && each.host === host)
 }
 
 function listed(members: readonly Member[]): string {
@@ -180,7 +179,7 @@ function listed(members: readonly Member[]): string {
 
 function whatIsLeft({ absent, isFirst, members }: Plan, isFinished: boolean): string[] {
   const finish = '"holdfast rotate-password --finish"'
-  const unknown = members.filter(({ kind, fields }) => kind === 'proxy' && fields?.login === undefined)
+  const unknown = members.filter(({ kind, row }) => kind === 'proxy' && row?.login === undefined)
   const meanwhile = isFirst
     ? 'Clients without a password are still let in.'
     : 'The old password is still valid.'
@@ -202,7 +201,7 @@ function stepsForFiles(
   finishes: boolean,
 ): Step[] {
   const { members, onServers, onSentinels, processes } = plan
-  const pair = readSiteRecord(members[0]!.fields!.site_record)
+  const pair = members[0]!.info!.site?.pair
   const ids = [members[0]!.deployment ?? [], pair?.standby?.id ?? []].flat()
   const sentinels = finishes ? [] : processes.filter(({ isServer }) => !isServer)
   const old = (sentinels[0]?.hashes.get(DEFAULT_USER) ?? []).filter(

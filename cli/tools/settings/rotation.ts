@@ -87,7 +87,7 @@ export async function inspect(op: Operation, members: readonly Member[]): Promis
       }
       const [serverUser, sentinelUser] = await loginsOf(member, session)
       const isServer = member.kind === 'server'
-      const hearsProxies = !isServer || member.fields!.cluster_enabled === '1'
+      const hearsProxies = !isServer || member.info!.isCluster === true
       return { session, isServer, hearsProxies, hashes, serverUser, sentinelUser }
     }),
   )
@@ -118,7 +118,7 @@ export async function addPasswords(plan: Plan): Promise<void> {
 
 export async function usePasswords(plan: Plan): Promise<void> {
   const { absent, isFirst, members, onServers, onSentinels } = plan
-  const name = members.find(each => each.kind === 'sentinel' && answers(each))?.fields?.name
+  const name = members.find(each => each.kind === 'sentinel' && answers(each))?.row?.name
   await step(plan, ({ isServer, hashes, serverUser, sentinelUser }) => {
     const [password, ofPeers] = [onServers.get(serverUser), onSentinels.get(sentinelUser)]
     // While `default` has no password, AUTH with only a password is an error.

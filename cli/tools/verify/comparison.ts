@@ -2,10 +2,7 @@
  * Joins the outcome of a primary's check with the members that the tool has found. Any that the check has not
  * reached counts against a majority, and keeps the result from being `equal`.
  */
-import { product } from '../../../shared/health/fields.ts'
-import { answerOf } from '../../../shared/health/observation.ts'
 import { membersOf } from '../../../shared/replication/deployment.ts'
-import { readSiteRecord } from '../../../shared/replication/sites.ts'
 import {
   type DifferingKey,
   haveDifferentData,
@@ -16,7 +13,6 @@ import {
 import type { Server } from '../../deployment/model.ts'
 import { Mistake } from '../../mistake.ts'
 import { addressText } from '../connect/address.ts'
-import { addressIn, listedReplicas } from '../connect/fields.ts'
 
 export interface Compared {
   readonly address: string
@@ -73,7 +69,7 @@ function joined(servers: readonly Server[], told: readonly MemberOutcome[]): Mem
   const known = servers.map(server => {
     const { where: address } = server
     const found =
-      left.values().find(each => each.runId === answerOf(server)?.run_id) ??
+      left.values().find(each => each.runId === server.info?.runId) ??
       left.values().find(each => each.address === address)
     if (found !== undefined) left.delete(found)
     if (found !== undefined && found.group !== null) return { ...found, address }
@@ -83,7 +79,7 @@ function joined(servers: readonly Server[], told: readonly MemberOutcome[]): Mem
   const all = [...known, ...left]
   const chained = servers
     .slice(1)
-    .flatMap(server => listedReplicas(answerOf(server) ?? {}).map(row => addressText(addressIn(row))))
+    .flatMap(({ info }) => info?.replicas.map(addressText) ?? [])
     .filter(address => !all.some(each => each.address === address))
   const overlooked = told.length === 0 || told.some(each => each.isStandby) ? [] : standbysOf(servers[0]!)
   return [...all, ...chained.map(address => absent(address, 'it follows a replica')), ...overlooked]
@@ -91,7 +87,7 @@ function joined(servers: readonly Server[], told: readonly MemberOutcome[]): Mem
 
 /** A primary of release 0.5.0 leaves them out. */
 function standbysOf(primary: Server): MemberOutcome[] {
-  const standby = readSiteRecord(answerOf(primary)?.site_record)?.standby
+  const standby = primary.info?.site?.pair?.standby
   return (standby ? membersOf(standby, 'server') : []).map(({ host, port }) => ({
     ...absent(addressText({ host, port }), "the primary's release does not compare a standby"),
     isStandby: true,
@@ -103,9 +99,9 @@ function absent(address: string, reason: string): MemberOutcome {
 }
 
 /** Why a server cannot take part, as far as its INFO shows. */
-export function obstacleOf({ answer }: Server): string | null {
+export function obstacleOf({ answer, info }: Server): string | null {
   if (answer instanceof Mistake) return answer.message.replace(/\.$/, '')
-  if (answer.verify_in_progress === undefined) return `${product(answer)} cannot compare data`
-  if (answer.master_sync_in_progress === '1') return 'it is in a full sync'
-  return answer.loading === '1' ? 'it is loading its data' : null
+  if (!info!.canVerify) return `${info!.product} cannot compare data`
+  if (info!.isInFullSync) return 'it is in a full sync'
+  return info!.isLoading ? 'it is loading its data' : null
 }

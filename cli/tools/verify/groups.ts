@@ -71,7 +71,7 @@ async function siteGroup(connections: Connections, found: Site): Promise<Group> 
 /** With the sentinels that its primary has heard of, if they answer and lead to the same process. */
 async function withSentinels(connections: Connections, site: Site): Promise<Site> {
   const { primary } = site
-  if (primary?.fields?.verify_in_progress === undefined) return site
+  if (!primary?.info?.canVerify) return site
   const told = await attempt(connections.ask(primary, 'REPLCONF', 'VERIFY-SENTINELS', ''))
   const known: KnownSentinel[] = told instanceof Mistake ? [] : JSON.parse(String(told))
   const seeds = known.map(({ host, port }) => ({ kind: 'sentinel', host, port }) as const)

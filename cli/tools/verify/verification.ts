@@ -2,13 +2,12 @@
  * Has the primary of a group lead a check, and repairs what differs. Each step of a repair rests on a check
  * of its own, and the last check decides the result.
  */
-import { answerOf } from '../../../shared/health/observation.ts'
 import { reports } from '../../../shared/health/process.ts'
 import type { Outcome, Progress } from '../../../shared/replication/verification.ts'
+import type { Info } from '../../deployment/info.ts'
 import type { Server } from '../../deployment/model.ts'
 import { nowMs, sleep } from '../../io/ports.ts'
 import { Mistake } from '../../mistake.ts'
-import type { Fields } from '../connect/fields.ts'
 import { Declined, type Questioner } from '../connect/questioner.ts'
 import { Session } from '../connect/session.ts'
 import { attempt, Refused, sentence } from '../failure.ts'
@@ -70,7 +69,7 @@ export class Verification {
       (server, at) =>
         this.comparison.members[at]!.state === 'absent' &&
         obstacleOf(server) === null &&
-        answerOf(server)!.master_link_status !== 'up',
+        !server.info!.link?.isUp,
     )
   }
 
@@ -78,16 +77,15 @@ export class Verification {
   private async look(): Promise<void> {
     const found = await this.group.look()
     const isFound = (old: Server): boolean =>
-      found.some(each => each.where === old.where || answerOf(each)?.run_id === (answerOf(old)?.run_id ?? ''))
-    const unlinked = (old: Server): Server =>
-      old.answer instanceof Mistake ? old : { ...old, answer: { ...old.answer, master_link_status: 'down' } }
+      found.some(each => each.where === old.where || each.info?.runId === (old.info?.runId ?? ''))
+    const unlinked = (old: Server): Server => ({ ...old, info: old.info && { ...old.info, link: null } })
     this.servers = [...found, ...this.servers.filter(old => !isFound(old)).map(unlinked)]
   }
 
   private async check(): Promise<Outcome> {
     await this.look()
     const primary = this.servers[0]!
-    if (primary.answer instanceof Mistake) throw primary.answer
+    if (primary.info === null) throw primary.answer
     const obstacle = obstacleOf(primary)
     if (obstacle !== null) throw new Refused(`The primary ${primary.where} cannot lead a check: ${obstacle}.`)
     const outcome = await this.withPrimary(async session => {
@@ -100,7 +98,7 @@ export class Verification {
       }
     })
     // The address may be that of a proxy.
-    if (outcome.members[0]!.runId !== primary.answer.run_id) throw new Mistake('The primary has changed.')
+    if (outcome.members[0]!.runId !== primary.info.runId) throw new Mistake('The primary has changed.')
     return outcome
   }
 
@@ -116,7 +114,7 @@ export class Verification {
       if (this.repaired.some(({ runId }) => runId === odd.runId))
         throw new Mistake(`${odd.address} differs again after its full sync.`)
       // Another repair may have begun since the look before the check.
-      const syncing = (await this.group.look()).find(server => answerOf(server)?.master_diverged === '1')
+      const syncing = (await this.group.look()).find(({ info }) => info?.hasDiverged)
       if (syncing !== undefined)
         throw new Mistake(`${syncing.where} must complete its full sync before another repair.`)
       if (odd.role !== 'primary') await this.resync(odd)
@@ -130,8 +128,7 @@ export class Verification {
   /** A full sync from this primary would spread its data, so it becomes a replica first. */
   private async handOver(primary: Compared): Promise<void> {
     const successor = this.servers.find(
-      (server, at) =>
-        this.comparison.members[at]!.state === 'equal' && Number(answerOf(server)?.slave_priority) > 0,
+      (server, at) => this.comparison.members[at]!.state === 'equal' && server.info?.priority,
     )
     if (successor === undefined)
       throw new Mistake('The primary differs, and no member of the majority may replace it.')
@@ -162,10 +159,8 @@ export class Verification {
     if (address === undefined)
       throw new Mistake(`${odd.address} cannot be watched; verify again after its sync.`)
     // Its verdict has reached it when the order has.
-    const isDone = (info: Fields): boolean =>
-      info.master_link_status === 'up' &&
-      Number(info.slave_repl_offset) >= orderedAt &&
-      !reports(info, 'data-differs')
+    const isDone = (info: Info): boolean =>
+      info.link?.isUp === true && info.appliedOffset >= orderedAt && !reports(info.raw, 'data-differs')
     await Session.with(address, 'server', this.group.target, async session => {
       while (!isDone(await session.info())) await this.pause(`the full sync of ${odd.address}`)
     })

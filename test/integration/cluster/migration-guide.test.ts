@@ -12,7 +12,6 @@ import { expect, test } from 'vitest'
 import { Connections } from '../../../cli/deployment/connections.ts'
 import type { ClusterNode } from '../../../cli/deployment/model.ts'
 import { surveyCluster } from '../../../cli/deployment/survey.ts'
-import { isOurs } from '../../../cli/tools/connect/fields.ts'
 import { readTarget } from '../../../cli/tools/connect/target.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { freePorts } from '../../support/free-port.ts'
@@ -89,7 +88,7 @@ class Machines {
   async survey(): Promise<string[]> {
     const target = readTarget(`${this.base}`, { ...LOGIN, timeout: 60 }, 'server')
     const { shards } = await Connections.with(target, surveyCluster)
-    const maker = (node: ClusterNode) => (isOurs(node.fields) ? 'ours' : 'peer')
+    const maker = (node: ClusterNode) => (node.info.isOurs ? 'ours' : 'peer')
     return shards.map(shard => `${shard.servers.map(maker)} ${shard.slots.length}`)
   }
 }

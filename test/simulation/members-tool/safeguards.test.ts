@@ -41,10 +41,7 @@ test('the sentinels have their record again after a refused failover to Redis', 
   // The simulator has no Redis, so a replica passes for one.
   const { info } = Session.prototype
   const spy = vi.spyOn(Session.prototype, 'info').mockImplementation(async function (...sections) {
-    const ofRedis = this.remoteIp === server(4).host && {
-      holdfast_version: undefined,
-      node_version: undefined,
-    }
+    const ofRedis = this.remoteIp === server(4).host && { isOurs: false }
     return { ...(await info.apply(this, sections)), ...ofRedis }
   })
   onTestFinished(() => spy.mockRestore())
@@ -80,7 +77,7 @@ test('up lists its proxy before it runs, and unlists only its former one', async
   const it = await Estate.founded()
   const local = (port: number): DeploymentMember => ({ kind: 'proxy', host: '127.0.0.1', port })
   await it.change([...THREE, local(1), local(2)])
-  const infos = (await lookAt(it)).servers.map(({ fields }) => fields)
+  const infos = (await lookAt(it)).servers.map(({ info }) => info)
   await it.operate(op => keepRecord(op, infos, false, 1), { seeds: [...THREE, local(3)] })
   expect(await proxiesOf(it)).toMatchObject([local(2), local(3)])
 })

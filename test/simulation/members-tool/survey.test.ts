@@ -99,7 +99,7 @@ test('a further address is asked, but not believed', async () => {
   const it = await Estate.founded()
   it.start(4, 5)
   const site = await from(it, [sentinel(1)], { also: hosts(4) })
-  expect(memberAt(site, sentinel(4)).fields.ip).toBe(server(5).host)
+  expect(memberAt(site, sentinel(4)).row.ip).toBe(server(5).host)
   expect([site.servers, site.sentinels].map(hostsOf)).toEqual([SERVERS, SENTINELS])
   expect(hostsOf(site.asked)).not.toContain(server(5).host)
 })
@@ -133,7 +133,7 @@ test('sentinels may monitor several primaries', async () => {
   const all = (await using(it, [1, 2].map(sentinel), surveySites)) as Site[]
   expect(all.map(({ name, sentinels }) => `${name} ${sentinels.length}`)).toEqual(['a 1', 'm 3'])
   await expect(from(it, [sentinel(1)])).rejects.toThrow('choose one with --name')
-  expect((await from(it, [server(2)])).sentinels.map(({ fields }) => fields.name)).toEqual(['m', 'm', 'm'])
+  expect((await from(it, [server(2)])).sentinels.map(({ row }) => row.name)).toEqual(['m', 'm', 'm'])
 })
 
 test('a lone primary and its replicas are one shard, also when it is dead', async () => {
@@ -147,7 +147,7 @@ test('a lone primary and its replicas are one shard, also when it is dead', asyn
   it.servers.get(1).kill()
   it.world.run(100)
   expect(await from(it, [server(2)])).toMatchObject({
-    primary: { host: SERVERS[0], fields: null },
+    primary: { host: SERVERS[0], info: null },
     acting: null,
   })
 })
@@ -171,7 +171,7 @@ test('a cluster is found behind a load balancer, and again when that leads nowhe
     expect(shards.map(({ servers }) => hostsOf(servers))).toEqual([[SERVERS[0], 'service'], [SERVERS[1]]])
     expect(await ownAddress(connections, shards[0].replicas[0])).toEqual({ host: SERVERS[2], port: 6379 })
     expect(memberAt(shards[0], server(3)).where).toBe('service:6379')
-    expect(memberAt(shards[0], server(2)).fields).toBeNull()
+    expect(memberAt(shards[0], server(2)).info).toBeNull()
     nodes[2].kill()
     const later = await surveyCluster(connections)
     expect(later.nodes.map(answers)).toEqual([true, true, false])

@@ -1,11 +1,11 @@
 /* A power loss takes every member back to an earlier write. Whose data does an operator go on with? */
 
 import { expect, test } from 'vitest'
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
 import { sumLine } from '../../../server/log/frame.ts'
 import { checksumsPrinter } from '../../../server/persistence/aof/checksums.ts'
 import { NO_BYTES } from '../../../server/persistence/files/running-sum.ts'
 import { crc32 } from '../../../shared/bytes/crc32.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Machine } from '../world/machine.ts'
 import { infoAt } from './status.ts'

@@ -1,6 +1,6 @@
 /* Servers that come back empty, or with other data than they had; on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'

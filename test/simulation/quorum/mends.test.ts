@@ -1,6 +1,6 @@
 /* What random runs have found, step by step. test/rules/areas/quorum-finds.ts has the mend that each needs. */
 import { expect, test } from 'vitest'
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'

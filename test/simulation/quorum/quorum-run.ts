@@ -2,8 +2,9 @@
  * A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has
  * healed.
  */
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+
 import type { Action } from '../../../sentinel/core/events.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Done } from '../attempts.ts'
 import { count } from '../checkers/excuses.ts'

@@ -1,6 +1,6 @@
 /* What clients and operators see of quorum writes, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'

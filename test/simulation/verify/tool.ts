@@ -5,7 +5,6 @@ import { Session } from '../../../cli/tools/connect/session.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import { attempt } from '../../../cli/tools/failure.ts'
 import { Verification, type Verified } from '../../../cli/tools/verify/verification.ts'
-import { answerOf } from '../../../shared/health/observation.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import type { Witness } from '../world/tool-stream.ts'
 import type { World } from '../world/world.ts'
@@ -25,9 +24,11 @@ export async function verify(
   const on = (address, use) => Session.with(address, 'server', target, use)
   const ask = async ({ host }) => {
     const address = { host, port: 6379 }
-    return { address, where: `${host}:6379`, answer: await attempt(on(address, session => session.info())) }
+    const told = await attempt(on(address, session => session.info()))
+    const info = told instanceof Error ? null : told
+    return { address, where: `${host}:6379`, answer: info?.raw ?? told, info }
   }
-  const leads = server => Number(answerOf(server)?.role === 'master')
+  const leads = ({ info }) => Number(info?.role === 'primary')
   const look = async () => (await Promise.all(servers.map(ask))).sort((a, b) => leads(b) - leads(a))
   const handOver = async (to: string) => {
     await on((await look())[0].address, session => session.ask('FAILOVER', 'TO', ...to.split(':')))

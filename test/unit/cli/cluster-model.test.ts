@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { assembleCluster } from '../../../cli/deployment/cluster.ts'
+import { readInfo } from '../../../cli/deployment/info.ts'
 import { unheard } from '../../../cli/deployment/model.ts'
 import { Mistake } from '../../../cli/mistake.ts'
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
@@ -14,7 +15,7 @@ test('a dead node has its name, although the seed has joined after its death', (
       hostname: id === 'dead' && contact.host === 'old' ? 'db-1' : '',
     }))
     const fields = { cluster_enabled: '1' }
-    return { ...silent, answer: fields, fields, table: { lines } }
+    return { ...silent, answer: fields, info: readInfo(fields), table: { lines } }
   }
   const { nodes } = assembleCluster(hear, [{ host: 'new', port: 6379 }], [])
   expect(nodes.find(({ id }) => id === 'dead').aliases).toEqual(['dead:6379', 'db-1:6379'])

@@ -1,5 +1,6 @@
 /* What the manager of a cluster does, and above all does not do, in states that processes seldom reach. */
 import { expect, test } from 'vitest'
+import { readClusterInfo, readInfo } from '../../../cli/deployment/info.ts'
 import { unheard } from '../../../cli/deployment/model.ts'
 import { type AskedPod, inventoryOf } from '../../../cli/kubernetes/cluster/inventory.ts'
 import { nextStep, withoutLoss } from '../../../cli/kubernetes/cluster/next-step.ts'
@@ -59,10 +60,13 @@ function stepIn({
     if (node === undefined) return { answer: new Mistake(`${pod} is silent.`) }
     const text = [...new Set([node, ...(node.knows ?? known)])].map(each => lineOf(each, node)).join('\n')
     const info = { master_link_status: 'up', ...node.info }
-    const table = { clusterInfo: { cluster_state: 'ok' }, lines: parseNodesFile(text, false)!.nodes }
+    const table = {
+      clusterInfo: readClusterInfo('cluster_state:ok'),
+      lines: parseNodesFile(text, false)!.nodes,
+    }
     return {
       answer: info,
-      fields: info,
+      info: readInfo(info),
       table,
       deployment: info.deployment_id,
       record: readRecord(info.deployment_record),
@@ -155,7 +159,7 @@ test('a primary that returns empty is replaced by the replica with the most data
   )
   expect(stepIn({ ...scene, known: [lost, behind, { ...ahead, isDown: true }, b, c] })).toMatch(/^wait/)
   expect(stepIn({ ...scene, others: [] })).toMatch(/^wait/)
-  const member = { ...ahead, info: { ...ahead.info, quorum_members: '3' } }
+  const member = { ...ahead, info: { ...ahead.info, quorum_state: 'follower', quorum_members: '3' } }
   expect(stepIn({ ...scene, known: [lost, behind, member, b, c] })).toMatch(/^wait: .*sync set/)
 })
 

@@ -6,10 +6,10 @@
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import type { CommandTable } from '../../../../shared/command/table.ts'
 import { roughly } from '../../../../shared/health/words.ts'
+import { callsIn, type Info } from '../../../deployment/info.ts'
 import { BeforeShards } from '../../../deployment/shard-proxies.ts'
 import { deadline, nowMs, randomHex } from '../../../io/ports.ts'
 import { Mistake } from '../../../mistake.ts'
-import { type Fields, linesOf, listedReplicas, product } from '../../connect/fields.ts'
 import { locate } from '../../connect/locate.ts'
 import { Session } from '../../connect/session.ts'
 import type { Target } from '../../connect/target.ts'
@@ -67,7 +67,7 @@ class Watch {
     const { asking, findings, monitor, traffic } = this
     const { where } = asking
     const before = await asking.info('all')
-    if (before.cluster_enabled === '1') throw new Mistake(HAS_SHARDS)
+    if (before.isCluster) throw new Mistake(HAS_SHARDS)
     await monitor.ask('CLIENT', 'SETNAME', this.name)
     await this.listClients()
     await monitor.ask('MONITOR')
@@ -77,7 +77,7 @@ class Watch {
     const after = await attempt(asking.info('all'))
     traffic.end()
     findings.checked.push(
-      `${where}: ${product(before)}, ${count(traffic.withKeys, 'request')} with keys in ${time}`,
+      `${where}: ${before.product}, ${count(traffic.withKeys, 'request')} with keys in ${time}`,
     )
     const trouble = [failure, after].find(each => each instanceof Mistake)
     if (trouble !== undefined) this.unchecked(`The watch was cut short: ${trouble.message}`)
@@ -156,10 +156,10 @@ class Watch {
       )
   }
 
-  private reportState(before: Fields, after: Fields): void {
+  private reportState(before: Info, after: Info): void {
     const { findings, traffic } = this
     const { where } = this.asking
-    const keys = new Map(linesOf(after, /^db([1-9]\d*)$/).map(([db, { keys }]) => [Number(db), Number(keys)]))
+    const keys = new Map(after.databases.filter(({ db }) => db > 0).map(({ db, keys }) => [db, keys]))
     for (const db of new Set([...keys.keys(), ...traffic.databases.keys()])) {
       const { clients = [where], count: requests = 0 } = traffic.databases.get(db) ?? {}
       const use = `has ${count(keys.get(db) ?? 0, 'key')} and got ${count(requests, 'request')}`
@@ -181,18 +181,18 @@ class Watch {
     const note = (message: string): void => findings.add('note', 'access', where, message)
     if (unseen.length > 0)
       note(`These may be refused, and ran earlier but not during the watch: ${unseen.sort().join(', ')}.`)
-    if (before.role !== 'master' || after.role !== 'master')
+    if (before.role !== 'primary' || after.role !== 'primary')
       this.unchecked("It is a replica, or has become one, so the primary's clients were not seen.")
-    else if (listedReplicas(after).length > 0) note('Clients that read from replicas were not seen.')
+    else if (after.replicas.length > 0) note('Clients that read from replicas were not seen.')
     note('Only what ran during the watch was judged, so review rare jobs and the other branches of scripts.')
   }
 
   /** Since the server's start, or CONFIG RESETSTAT. */
-  private callsIn(info: Fields): Map<CommandEntry, number> {
+  private callsIn(info: Info): Map<CommandEntry, number> {
     const calls = new Map<CommandEntry, number>()
-    for (const [name, parts] of linesOf(info, /^cmdstat_(.*)$/)) {
+    for (const [name, total] of callsIn(info)) {
       const entry = this.commands.get(name)
-      if (entry !== undefined && Number(parts.calls) > 0) calls.set(entry, Number(parts.calls))
+      if (entry !== undefined) calls.set(entry, total)
     }
     return calls
   }
