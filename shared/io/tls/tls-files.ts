@@ -18,7 +18,8 @@ const DER_INTEGER = 2
 
 const crypto = (): typeof import('node:crypto') => process.getBuiltinModule('node:crypto')
 
-interface Identity {
+/** A certificate with its private key, as `node:tls` takes them. */
+interface CertifiedKey {
   readonly cert: Buffer
   readonly key: Buffer
   readonly passphrase: string
@@ -35,7 +36,7 @@ export class TlsFiles {
     this.starting = starting
   }
 
-  identity(certPath: string, keyPath: string, passphrase: string): Identity {
+  certifiedKey(certPath: string, keyPath: string, passphrase: string): CertifiedKey {
     const [cert, leaf] = explained(`Failed to load certificate: ${certPath}`, () => {
       const bytes = this.read(certPath)
       return [bytes, certificatesIn(bytes)[0]!.parsed] as const

@@ -77,7 +77,7 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
       suites(store.text('tls-ciphersuites'), files.warnings),
       ciphers(store.text('tls-ciphers')),
     ].join(':'),
-    ...files.identity(paths.cert, paths.key, store.path('tls-key-file-pass')),
+    ...files.certifiedKey(paths.cert, paths.key, store.path('tls-key-file-pass')),
     ca: paths.caFile === '' ? [] : files.caFile(paths.caFile),
   }
   const tickets = store.bool('tls-session-caching') ? 0 : crypto().constants.SSL_OP_NO_TICKET
@@ -96,7 +96,7 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
   const asClient =
     clientCert === '' || clientKey === ''
       ? common
-      : { ...common, ...files.identity(clientCert, clientKey, store.path('tls-client-key-file-pass')) }
+      : { ...common, ...files.certifiedKey(clientCert, clientKey, store.path('tls-client-key-file-pass')) }
   const make = (files: TlsFiles): Material => {
     // Even an empty list keeps Node from trusting the public CAs.
     const ca = [...common.ca, ...paths.caDirectories.flatMap(path => files.caDirectory(path))]
