@@ -19,6 +19,7 @@ import {
   parseInfo,
   product,
 } from '../../shared/health/fields.ts'
+import { authorityOf } from '../../shared/replication/authority.ts'
 import { type DeploymentState, readRecord } from '../../shared/replication/deployment.ts'
 import { readSiteRecord, type SiteRole } from '../../shared/replication/sites.ts'
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
@@ -35,6 +36,8 @@ export function readInfo(reply: string | Fields) {
   return {
     /** For the verdicts of `shared/health`, which the pages use too. */
     raw: f,
+    /** Whether a server may serve now, and why not. */
+    authority: authorityOf(f),
     ...processIn(f),
     ...replicationIn(f),
     ...dataIn(f),

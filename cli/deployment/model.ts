@@ -221,6 +221,11 @@ export function latestIn(members: readonly Pick<Member, 'record'>[]): Deployment
   )
 }
 
+/** Whether it serves as the primary now. A server that only has that role, or leads a sync set, may not. */
+export function serves(server: Pick<Member, 'info'> | null): boolean {
+  return server?.info?.authority.state === 'primary'
+}
+
 export function isConfirmed(primary: Member | null): boolean {
   return primary?.info?.deploymentState === 'confirmed'
 }

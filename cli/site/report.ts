@@ -1,7 +1,7 @@
 /** `holdfast site status`: both sites, as their servers see themselves. */
 import { roughly } from '../../shared/health/words.ts'
 import { isForced, type SiteRole } from '../../shared/replication/sites.ts'
-import { failureOf, isSyncing, listedIn, type Member, type Site } from '../deployment/model.ts'
+import { failureOf, isSyncing, listedIn, type Member, type Site, serves } from '../deployment/model.ts'
 import { commandLine } from '../hints.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
@@ -60,7 +60,9 @@ export async function reportOf(op: Operation): Promise<Report> {
     lag:
       other !== null && sites.every(({ role }) => role !== 'deposed') && lag && lag.seconds >= 0 ? lag : null,
     problems: [
-      ...(other !== null && sites.every(serves) ? [RIVALS] : []),
+      ...(other !== null && sites.every(site => site.role === 'active' && serves(leaderOf(site)))
+        ? [RIVALS]
+        : []),
       ...sites.flatMap(site => problemsOf(site, site === own)),
       ...told(true),
       ...(skew ? [skew] : []),
@@ -72,10 +74,6 @@ export async function reportOf(op: Operation): Promise<Report> {
 /** Once the operator has switched again, the files are old news. */
 function isAfterLoss({ pair, role }: Site): boolean {
   return role === 'deposed' || (pair !== null && isForced(pair))
-}
-
-function serves(site: Site): boolean {
-  return site.role === 'active' && leaderOf(site) !== null && !leaderOf(site)!.info!.site?.doubt
 }
 
 const RIVALS =

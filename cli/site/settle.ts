@@ -1,6 +1,6 @@
 /** Whether a site has taken up its role. Each function returns what is still missing, or null. */
 
-import { type Member, names } from '../deployment/model.ts'
+import { type Member, names, serves } from '../deployment/model.ts'
 import { loadingOf } from '../members/enlist.ts'
 import { sentinelsIn } from '../members/settle.ts'
 import type { Operation } from '../operation/operation.ts'
@@ -12,7 +12,7 @@ import { answeringIn, type FoundedSite, follows, leaderOf, mostVoters, silentIn,
 export function lackOfService(site: FoundedSite): string | null {
   const primary = leaderOf(site)
   if (primary?.info?.site?.role !== 'active') return `this site has no primary yet. ${troubleIn(site)}`
-  if (primary.info.site.doubt) return `this site does not serve yet. ${troubleOf(primary)}`
+  if (!serves(primary)) return `this site does not serve yet. ${troubleOf(primary)}`
   const behind = sentinelsIn(site).find(each => each.deployment && !names(each, primary))
   return behind === undefined ? null : `${nameOf(behind)} does not name the new primary yet`
 }

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net'
 import { isSameServer } from '../../shared/health/observation.ts'
 import type { Info } from '../deployment/info.ts'
-import { answers, generationOf, type Place, type Server, type Watch } from '../deployment/model.ts'
+import { answers, generationOf, type Place, type Server, serves, type Watch } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import { replicate } from '../operation/directives.ts'
 import type { Operation, Step } from '../operation/operation.ts'
@@ -66,9 +66,8 @@ export function relocation(op: Operation, watch: Watch, primary: Server, forgets
 export async function serving(op: Operation, isWanted: (named: Server) => boolean): Promise<Server | string> {
   const { primary, watch } = await activeSite(op, 'This')
   if (!isWanted(primary)) return `the sentinels still name ${primary.where}`
-  const { info } = primary
-  if (info?.role !== 'primary' || !['leader', 'pending', undefined].includes(info.quorum?.state))
-    return `it does not lead: ${info?.quorum?.trouble ?? 'it is down'}`
+  const { quorum, authority } = primary.info ?? {}
+  if (!serves(primary)) return `it does not lead: ${quorum?.trouble ?? (authority?.reason || 'it is down')}`
   const behind = watch.sentinels.find(({ row }) => row && !isSameServer(row, watch.newest.primary))
   return behind === undefined ? primary : `${nameOf(behind)} names another primary`
 }

@@ -7,7 +7,6 @@ import { addressIn, type Fields, hasFlag, parsePairs } from '../../shared/health
 import { isUnlisted, recordIn, serverEntry } from '../../shared/health/listing.ts'
 import { answerOf, isSameServer, type Observation, whereIn } from '../../shared/health/observation.ts'
 import { reportOf } from '../../shared/health/report.ts'
-import type { Info } from '../deployment/info.ts'
 import {
   answers,
   isAt,
@@ -15,6 +14,7 @@ import {
   primaryOf,
   type Sentinel,
   type Server,
+  serves,
   type Watch,
 } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
@@ -233,7 +233,7 @@ async function untilPromoted(
     gaveUp = true
     const { info, where } = await question(op.connections, primaryOf(leader))
     // A sentinel closes the connections of a server that it reconfigures, so one silence means nothing.
-    if (info === null ? op.advance('silent') : !leads(info))
+    if (info === null ? op.advance('silent') : !serves({ info }) || info.isHandingOver)
       return `the sentinel names ${where}, which takes no writes`
     const state = info === null ? 'could not be asked for its role' : 'is still the primary'
     throw new Mistake(
@@ -243,10 +243,6 @@ async function untilPromoted(
   const late = (lack: string): string =>
     `The failover has not completed before the timeout: ${lack} "holdfast status --watch" follows it.`
   return { promoted: await op.until(look, { strict: true, pollMs: POLL_MS, gaveUp: late }), gaveUp }
-}
-
-function leads({ role, isHandingOver, quorum }: Info): boolean {
-  return role === 'primary' && !isHandingOver && ['leader', 'pending', undefined].includes(quorum?.state)
 }
 
 /** Waits until no sentinel that answers names another primary, and the old one takes no more writes. */
