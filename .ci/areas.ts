@@ -91,7 +91,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/'],
   ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
   ['{bundle/,cli/launch/,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
-  ['grafana/', '**/grafana'],
+  ['{grafana,helm/holdfast/files}/', '**/grafana'],
   ['{examples/,docs/applications.md}', 'integration/clients/examples'],
   ['{.ci/,vitest.config.ts}', 'unit/support/'],
 ]

@@ -1,22 +1,15 @@
 /**
- * Generates files of the chart: its README and its defaults from values.yaml and classes.ts, its dashboards
- * and rules from grafana/, and the directives in its schema. `npm run chart` writes them; a test checks that
- * they are up to date.
+ * Generates files of the chart: its README and its defaults from values.yaml and classes.ts, and the
+ * directives in its schema. `npm run chart` writes them; a test checks that they are up to date.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parse } from 'yaml'
 import { CHANGES } from './classes.ts'
 import { withDirectives } from './directives.ts'
 
 const root = join(import.meta.dirname, '..')
 const chart = join(root, 'helm/holdfast')
-
-/** Directories of grafana/ and the directories of the chart that receive their files. */
-const COPIES = [
-  { from: 'grafana/dashboards', to: 'files/dashboards', ending: /\.json$/ },
-  { from: 'grafana/alerts', to: 'files/rules', ending: /\.ya?ml$/ },
-]
 
 interface Value {
   readonly name: string
@@ -27,23 +20,10 @@ interface Value {
 /** The text of every generated file, by its path in the chart. */
 export function built(): Map<string, string> {
   const files = new Map<string, string>()
-  for (const { from, to, ending } of COPIES) {
-    const directory = join(root, from)
-    const names = existsSync(directory) ? readdirSync(directory).filter(name => ending.test(name)) : []
-    for (const name of names) files.set(`${to}/${name}`, readFileSync(join(directory, name), 'utf8'))
-  }
   files.set('README.md', readme())
   files.set('defaults.json', defaults())
   files.set('values.schema.json', withDirectives(readFileSync(join(chart, 'values.schema.json'), 'utf8')))
   return files
-}
-
-/** Files of the chart in the directories of the copies. */
-export function copies(): string[] {
-  return COPIES.flatMap(({ to }) => {
-    const directory = join(chart, to)
-    return existsSync(directory) ? readdirSync(directory).map(name => `${to}/${basename(name)}`) : []
-  })
 }
 
 /** A template cannot read values.yaml. */
@@ -98,11 +78,7 @@ export function readValues(yaml: string): Value[] {
 
 function write(): void {
   const files = built()
-  for (const path of copies()) if (!files.has(path)) rmSync(join(chart, path))
-  for (const [path, text] of files) {
-    mkdirSync(dirname(join(chart, path)), { recursive: true })
-    writeFileSync(join(chart, path), text)
-  }
+  for (const [path, text] of files) writeFileSync(join(chart, path), text)
   console.log(`${files.size} files of the chart are made.`)
 }
 

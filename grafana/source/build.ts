@@ -1,9 +1,10 @@
 /*
  * Generates the dashboards for Grafana and the rules for Prometheus. `npm run grafana` writes the files; a
- * test checks that they are up to date.
+ * test checks that they are up to date. They lie in the chart, where helm warns of links, and `dashboards`
+ * and `alerts` in grafana/ are links to them.
  */
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Document, visit } from 'yaml'
 import { buildDashboard } from './dashboard.ts'
 import { clusterDashboard } from './dashboards/cluster.ts'
@@ -81,9 +82,5 @@ export function generate(): Map<string, string> {
 }
 
 if (import.meta.main) {
-  for (const [path, text] of generate()) {
-    const file = join(import.meta.dirname, '..', path)
-    mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, text)
-  }
+  for (const [path, text] of generate()) writeFileSync(join(import.meta.dirname, '..', path), text)
 }

@@ -19,7 +19,8 @@ import { Service } from 'kubernetes-models/v1/Service'
 import { ServiceAccount } from 'kubernetes-models/v1/ServiceAccount'
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
-import { built, copies } from '../../../helm/build.ts'
+import { generate } from '../../../grafana/source/build.ts'
+import { built } from '../../../helm/build.ts'
 import {
   chartDirectory,
   find,
@@ -359,23 +360,22 @@ test.each([
   expect(text).toContain(`${name}-primary.2024.svc`)
 })
 
-test('README, dashboards and rules of the chart are fresh (npm run chart)', () => {
-  const files = built()
-  for (const [path, text] of files) expect(readFileSync(join(chartDirectory, path), 'utf8'), path).toBe(text)
-  expect(copies().filter(path => !files.has(path))).toEqual([])
+test('the generated files of the chart are fresh (npm run chart)', () => {
+  for (const [path, text] of built())
+    expect(readFileSync(join(chartDirectory, path), 'utf8'), path).toBe(text)
 })
 
 test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () => {
   const manifest = render({ ...knownSecrets, 'cluster.enabled': true }, ...monitoring)
-  const boards = [...built().keys()].filter(path => path.startsWith('files/dashboards/'))
+  const made = generate()
+  const boards = [...made.keys()].filter(path => path.startsWith('dashboards/'))
   const configMaps = manifest.filter(({ metadata }) => metadata.labels?.grafana_dashboard === '1')
   expect(configMaps).toHaveLength(boards.length)
   for (const { data } of configMaps) {
     const [[name, text]] = Object.entries(data as Record<string, string>) as [[string, string]]
-    expect(JSON.parse(text)).toEqual(JSON.parse(built().get(`files/dashboards/${name}`)!))
+    expect(JSON.parse(text)).toEqual(JSON.parse(made.get(`dashboards/${name}`)!))
   }
-  const rules = [...built().keys()].some(path => path.startsWith('files/rules/'))
-  expect(manifest.some(({ kind }) => kind === 'PrometheusRule')).toBe(rules)
+  expect(manifest.some(({ kind }) => kind === 'PrometheusRule')).toBe(true)
 })
 
 test('the chart can be a part of another, on a condition', () => {
