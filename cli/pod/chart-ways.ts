@@ -15,8 +15,12 @@ export function kubectl({ namespace }: Release, words: string): string {
   return `kubectl -n ${namespace} ${words}`
 }
 
-export function helmSet({ name, namespace }: Release, value: string): string {
-  return `helm -n ${namespace} upgrade ${name} <chart> --reset-then-reuse-values --set ${value}`
+export function helmSet(release: Release, value: string): string {
+  const { name, namespace } = release
+  if (!release.isRendered)
+    return `helm -n ${namespace} upgrade ${name} <chart> --reset-then-reuse-values --set ${value}`
+  const render = `helm -n ${namespace} template ${name} <chart> -f <your values> --set ${value}`
+  return `${render} | ${kubectl(release, 'apply -f -')}`
 }
 
 export function selector({ name }: Release): string {
@@ -65,7 +69,12 @@ export function chartWay(release: Release, words: readonly string[]): ChartWay |
     case 'up':
       return { why: 'Kubernetes starts the processes', command: listPods(release) }
     case 'down':
-      return { why: 'Kubernetes would start them again', command: `helm -n ${namespace} uninstall ${name}` }
+      return {
+        why: 'Kubernetes would start them again',
+        command: release.isRendered
+          ? kubectl(release, 'delete -f <your manifests>')
+          : `helm -n ${namespace} uninstall ${name}`,
+      }
     case 'init':
       return { why: 'the chart writes the configuration', command: helmSet(release, '<value>=<setting>') }
     case 'rotate-password':

@@ -16,6 +16,8 @@ export interface Release {
   readonly isCluster: boolean
   /** False with Roles of the user's. */
   readonly hasManager: boolean
+  /** Whether its manifests are rendered and applied, so that helm does not know it. */
+  readonly isRendered: boolean
   /** host:port of the proxies' Service. */
   readonly url: string | undefined
   /** The hosts that the variables name. */
@@ -40,6 +42,7 @@ export function ownRelease(): Release | null {
     pod: env.POD_NAME ?? '',
     isCluster: Boolean(cluster),
     hasManager: Boolean(env.HOLDFAST_STATE),
+    isRendered: Boolean(env.HOLDFAST_RENDERED),
     url: url || undefined,
     hosts: [...addresses.map(each => each && hostOf(each)), env.POD_NAME, env.POD_IP].flatMap(
       each => each || [],

@@ -2,7 +2,7 @@
  * The next state of a release that serves, as a function of the wish and of the pods. Each step leaves a
  * state under which the pods that have it and those that have the one before can work together.
  */
-import { lackOfMemory, maxmemoryOf } from '../state/memory.ts'
+import { dataFits, lackOfMemory, maxmemoryOf } from '../state/memory.ts'
 import { changeOfFixed, type Modes, type State } from '../state/state.ts'
 import type { Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
@@ -69,7 +69,11 @@ export function nextState(
     certificate: wanted.certificate ?? before.certificate,
     inputs: wanted.inputs || before.inputs,
     places: placesOf(before, pods),
+    lacksMemory: dataFits(wish.memory, before) ? undefined : true,
   }
+  const maxmemory = maxmemoryOf(wish.memory, modes.proxy, before.maxmemory)
+  if (before.lacksMemory && !state.lacksMemory && maxmemory !== before.maxmemory)
+    step('The data fits into the lower maxmemory now, so the servers restart with it.', 'server')
   // A value that is given is in the pod template, so Kubernetes replaces those pods.
   if (modes.quorumWrites !== before.modes.quorumWrites && wish.given.quorumWrites === undefined)
     step(`The servers restart with quorum-writes ${modes.quorumWrites}.`, 'server')
@@ -80,7 +84,7 @@ export function nextState(
     own.length > 0 ? `Delete these pods, one at a time: ${own.map(({ name }) => name).join(', ')}.` : null
   const lack = rollout ?? byUser ?? (outdated.size > 0 ? 'Pods are being replaced one by one.' : null)
   if (lack === null) {
-    state.maxmemory = maxmemoryOf(wish.memory, modes.proxy, before.maxmemory)
+    if (!state.lacksMemory) state.maxmemory = maxmemory
     state.sharingBefore = state.sharing
     if (!state.hasTls && !wish.tls.isOn) state.certificate = null
   }

@@ -138,7 +138,8 @@ export class Reconciler {
     const next = isServing
       ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
-    if (await this.write(secret, state, { ...next.state, blocked: this.warnings })) {
+    const told = { blocked: this.warnings, isRendered: wish.revision === 0 }
+    if (await this.write(secret, state, { ...next.state, ...told })) {
       for (const step of next.steps) await this.events.tell(step)
       return PAUSE_MS.working
     }

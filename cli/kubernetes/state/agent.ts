@@ -11,6 +11,7 @@ import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-
 import { ANSWER_MS, contact } from '../contact.ts'
 import { type Credentials, readCredentials, required, requiredNumber } from '../pod.ts'
 import {
+  type Directives,
   type OwnValues,
   pairsOf,
   sentinelDirectives,
@@ -20,8 +21,8 @@ import {
 } from './directives.ts'
 import { followState } from './follower.ts'
 import { putFile, putInForce, runPath } from './in-force.ts'
-import { lackOfMemory } from './memory.ts'
-import { changeOfFixed, type State } from './state.ts'
+import { lackOfMemory, maxmemoryInForce } from './memory.ts'
+import { certificateOf, changeOfFixed, type State } from './state.ts'
 import { FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
 
 const LOOK_EVERY_MS = 100
@@ -74,7 +75,7 @@ export class Agent {
 
   /** The arguments of a proxy that overrule the chart's. */
   transportArgs(): string[] {
-    return this.transport(this.state!).flatMap(([name, value]) => [`--${name}`, value])
+    return pairsOf(this.transport(this.state!)).flatMap(([name, value]) => [`--${name}`, value])
   }
 
   private obstacle(): string | null {
@@ -82,20 +83,21 @@ export class Agent {
     const { POD_NAMESPACE: namespace, HOLDFAST_FULLNAME: name } = given
     const manager = `"kubectl logs --namespace ${namespace} deployment/${name}-manager"`
     if (state === null) return `the manager has not filled the Secret ${given.HOLDFAST_STATE}; see ${manager}`
-    if (own.hasControlTls && !(state.certificate ?? state.standIn))
-      return `there is no certificate yet; see ${manager}`
-    return changeOfFixed(state, own.fixed) ?? (own.memory ? lackOfMemory(own.memory, state) : null)
+    if (own.hasControlTls && !certificateOf(state)) return `there is no certificate yet; see ${manager}`
+    const { fixed, memory } = own
+    if (memory && maxmemoryInForce(memory, state) === null) return lackOfMemory(memory, state)
+    return changeOfFixed(state, fixed)
   }
 
-  private transport(state: State): [string, string][] {
+  private transport(state: State): Directives {
     const { env, own } = this
-    return pairsOf(transportOf(state, own, requiredNumber(env, 'HOLDFAST_PORT'), runPath(env, 'tls')))
+    return transportOf(state, own, requiredNumber(env, 'HOLDFAST_PORT'), runPath(env, 'tls'))
   }
 
   private configOf(state: State): string {
     const { given, own, part } = this
     const directives = {
-      ...transportOf(state, own, requiredNumber(given, 'HOLDFAST_PORT'), runPath(given, 'tls')),
+      ...this.transport(state),
       'control-tls': own.hasControlTls ? 'yes' : undefined,
       ...(part === 'server'
         ? serverDirectives(state, own)
@@ -140,7 +142,7 @@ export class Agent {
   private async switchServer(state: State, login: Credentials): Promise<void> {
     const own = { host: required(this.env, 'POD_IP'), port: requiredNumber(this.env, 'HOLDFAST_PORT') }
     using server = await contact(login, 'server', own, ANSWER_MS.patient)
-    await server.ask('CONFIG', 'SET', ...this.transport(state).flat())
+    await server.ask('CONFIG', 'SET', ...pairsOf(this.transport(state)).flat())
     const ids = [...String(await server.ask('CLIENT', 'LIST')).matchAll(/^id=(\d+) /gm)].map(([, id]) => id!)
     this.log(`TLS is switched ${state.hasTls ? 'on' : 'off'}`)
     await sleep(OLD_CONNECTIONS_MS)

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { TLS_FILES } from '../pod.ts'
-import { backupBufferOf, type Memory, maxmemoryOf } from './memory.ts'
-import type { Fixed, State } from './state.ts'
+import { backupBufferOf, dataFits, type Memory, maxmemoryInForce } from './memory.ts'
+import { certificateOf, type Fixed, type State } from './state.ts'
 
 /** The chart writes this above the lines of `server.config` or `sentinel.config`, which overrule others. */
 const USERS_LINES = '# Further directives\n'
@@ -20,14 +20,14 @@ export interface OwnValues {
 }
 
 /** A directive without a value is left out. */
-type Directives = Readonly<Record<string, string | number | undefined>>
+export type Directives = Readonly<Record<string, string | number | undefined>>
 
 const yesOrNo = (is: boolean): string => (is ? 'yes' : 'no')
 
 /** Those that a switch of TLS changes. A server takes them while it runs. */
 export function transportOf(state: State, own: OwnValues, port: number, tlsFolder: string): Directives {
   const { hasTls } = state
-  const certificate = state.certificate ?? state.standIn
+  const certificate = certificateOf(state)
   const file = (name: string): string | undefined => (certificate ? join(tlsFolder, name) : undefined)
   const endpoint = 'cluster-preferred-endpoint-type'
   return {
@@ -50,7 +50,7 @@ export function usesNodeUser({ sharing, password }: State): boolean {
 export function serverDirectives(state: State, { open = [], memory }: OwnValues): Directives {
   const { modes, sharing, password, rotation } = state
   const shares = sharing === 'no' ? undefined : 'yes'
-  const maxmemory = maxmemoryOf(memory!, modes.proxy, state.maxmemory)
+  const maxmemory = maxmemoryInForce(memory!, state)!
   const isOn = modes.quorumWrites !== 'no'
   return {
     'shared-config': shares,
@@ -63,7 +63,7 @@ export function serverDirectives(state: State, { open = [], memory }: OwnValues)
       'quorum-writes': isOn ? modes.quorumWrites : undefined,
       'quorum-min-servers': isOn ? 3 : undefined,
     }),
-    ...(memory!.isComputed && { maxmemory }),
+    ...((memory!.isComputed || !dataFits(memory!, state)) && { maxmemory }),
     ...(memory!.isComputed && memory!.hasBackups && { 'backup-buffer-size': backupBufferOf(maxmemory) }),
     ...(open.includes('cluster-require-full-coverage') && {
       'cluster-require-full-coverage': modes.proxy ? 'no' : undefined,

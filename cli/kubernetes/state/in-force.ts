@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { required, TLS_FILES } from '../pod.ts'
 import { usesNodeUser } from './directives.ts'
-import { STATE_KEY, type State } from './state.ts'
+import { certificateOf, STATE_KEY, type State } from './state.ts'
 
 export function runPath(env: NodeJS.ProcessEnv, name: string): string {
   return join(required(env, 'HOLDFAST_RUN'), name)
@@ -35,7 +35,7 @@ export function putInForce(env: NodeJS.ProcessEnv, state: State): void {
     passwords: JSON.stringify(state.rotation?.passwords ?? []),
   }
   for (const [name, text] of Object.entries(files)) putFile(runPath(env, name), text)
-  for (const [part, text] of Object.entries(state.certificate ?? state.standIn ?? {}))
+  for (const [part, text] of Object.entries(certificateOf(state) ?? {}))
     putFile(runPath(env, `tls/${TLS_FILES[part as keyof typeof TLS_FILES]}`), text)
   putFile(runPath(env, STATE_KEY), JSON.stringify(state))
   setVariables(env, state)
@@ -58,6 +58,7 @@ function setVariables(env: NodeJS.ProcessEnv, state: State): void {
     HOLDFAST_TLS_FOLDER: path('tls', state.hasTls),
     HOLDFAST_SERVER_USER: usesNodeUser(state) ? NODE_USER : '',
     HOLDFAST_QUORUM_WRITES: state.modes.quorumWrites === 'no' ? '' : state.modes.quorumWrites,
+    HOLDFAST_RENDERED: state.isRendered ? 'yes' : '',
     HOLDFAST_SHARED_CONFIG: state.sharing,
     HOLDFAST_PROXY_SERVICE: state.proxyService ? `${state.proxyService.host}:${state.proxyService.port}` : '',
   })

@@ -64,15 +64,34 @@ export function steadied(before: State['needs'], now: State['needs'] | null): St
   return isAlike(usedIn(before), usedIn(now)) && isAlike(before.maxmemory, now.maxmemory) ? before : now
 }
 
-/** Why the servers cannot have that memory, or null. The chart refuses the same, where it sees the state. */
+/** Whether the data fits into what the values give. The chart checks the same, where it sees the state. */
+export function dataFits(memory: Memory, { needs, modes, maxmemory: had }: State): boolean {
+  const maxmemory = maxmemoryOf(memory, modes.proxy, had)
+  if (maxmemory === 0 || (had > 0 && maxmemory >= had)) return true
+  return maxmemory >= needs.maxmemory && (memory.limit === 0 || memory.limit >= needs.limit)
+}
+
+/**
+ * What a server starts with. If the values give too little for the data, it keeps as much of the release's
+ * `maxmemory` as its limit allows.
+ * @returns null if the limit itself is too low, so that the server must not start
+ */
+export function maxmemoryInForce(memory: Memory, state: State): number | null {
+  const { needs, modes, maxmemory: had } = state
+  if (dataFits(memory, state)) return maxmemoryOf(memory, modes.proxy, had)
+  if (memory.limit === 0) return had
+  const kept = Math.min(had || Number.POSITIVE_INFINITY, Math.floor((memory.limit - RUNTIME) / OVERHEAD))
+  return kept >= needs.maxmemory && memory.limit >= needs.limit ? kept : null
+}
+
+/** Why the servers cannot have that memory, or null. */
 export function lackOfMemory(memory: Memory, state: State): string | null {
-  const { needs, maxmemory: had } = state
-  const maxmemory = maxmemoryOf(memory, state.modes.proxy, had)
-  if (maxmemory === 0 || (had > 0 && maxmemory >= had)) return null
-  if (maxmemory >= needs.maxmemory && (memory.limit === 0 || memory.limit >= needs.limit)) return null
-  const [data, given] = [needs.limit - RUNTIME, maxmemory].map(bytes => `${Math.round(bytes / MIB)} MiB`)
-  return (
-    `the servers hold ${data}, which do not fit into a maxmemory of ${given}. Raise server.maxmemory or ` +
-    'server.resources.limits.memory again soon, because each server that restarts meanwhile waits'
-  )
+  if (dataFits(memory, state)) return null
+  const sizes = [state.needs.limit - RUNTIME, maxmemoryOf(memory, state.modes.proxy, state.maxmemory)]
+  const [data, given] = sizes.map(bytes => `${Math.round(bytes / MIB)} MiB`)
+  const remedy =
+    maxmemoryInForce(memory, state) === null
+      ? 'Raise server.resources.limits.memory again soon, because each server that restarts meanwhile waits'
+      : 'They keep a higher one until you delete keys, or raise server.maxmemory or the memory limit'
+  return `the servers hold ${data}, which do not fit into a maxmemory of ${given}. ${remedy}`
 }

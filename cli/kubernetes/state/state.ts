@@ -69,6 +69,8 @@ export interface State extends Found {
   readonly modes: Modes
   /** The modes of helm's last revisions, to which a rollback returns. */
   readonly revisions: Readonly<Record<number, Modes>>
+  /** Whether the manifests were only rendered, so that helm does not know the release. */
+  readonly isRendered?: boolean
   /** The step on the way to `modes.sharedConfig`. */
   readonly sharing: Sharing
   /** The step before, while some pods may still have it; else the same. */
@@ -79,6 +81,8 @@ export interface State extends Found {
   readonly proxyService: { readonly host: string; readonly port: number } | null
   /** The least `maxmemory` and memory limit that the data needs, in bytes. */
   readonly needs: { readonly maxmemory: number; readonly limit: number }
+  /** Whether the values give less than that, so that servers run with a higher `maxmemory` than theirs. */
+  readonly lacksMemory?: boolean | undefined
   /**
    * Null except during a rotation. The pods log in with `password`, and take all of these, the oldest first.
    * `since` is when the last became the one in use, in wall-clock ms.
@@ -96,6 +100,11 @@ export interface State extends Found {
   readonly outdated: readonly string[]
   /** The nodes and zones in which pods of the release have run, the latest last. */
   readonly places: Readonly<Record<'node' | 'zone', readonly string[]>>
+}
+
+/** The one that the pods have in their files. */
+export function certificateOf(state: State): Certificate | null {
+  return state.certificate ?? state.standIn ?? null
 }
 
 /** Why the values cannot be those of this release, or null. */

@@ -43,7 +43,7 @@ take less of it where proxies or backups need the room (cli/kubernetes/state/mem
 {{- dict "limit" (include "holdfast.limit" . | int64) "maxmemory" (include "holdfast.maxmemory" . | int64) "isComputed" (not .Values.server.maxmemory) "hasBackups" (ne .Values.backup.to "") "isCluster" .Values.cluster.enabled | toJson -}}
 {{- end -}}
 
-{{- /* The manager notes what the data needs. Where helm does not refuse, the first new pod waits. */ -}}
+{{- /* The manager notes what the data needs. Where helm does not refuse, the pods do (state/memory.ts). */ -}}
 {{- define "holdfast.guardMemory" -}}
 {{- $state := include "holdfast.state" . | fromJson -}}
 {{- $amount := include "holdfast.maxmemory" . | int64 -}}

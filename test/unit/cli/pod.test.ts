@@ -20,9 +20,9 @@ const env = {
 }
 const SERVER = `db-1.db-data.${DOMAIN}:6379`
 
-function inPod<T>(work: () => T): T {
+function inPod<T>(work: () => T, more = {}): T {
   aimHintsAt({ flags: [] })
-  return withPorts({ ...ports(), shell: { ...ports().shell, env } }, work)
+  return withPorts({ ...ports(), shell: { ...ports().shell, env: { ...env, ...more } } }, work)
 }
 
 function remedies(...problems: Problem[]): string[] {
@@ -71,6 +71,13 @@ test('a command runs through kubectl, and more memory comes from helm', () => {
   expect(inPod(() => spelled('"holdfast verify" and "holdfast config set maxmemory <more>"'))).toBe(
     '"kubectl -n prod exec db-0 -- holdfast verify" and "helm -n prod upgrade shop <chart> ' +
       '--reset-then-reuse-values --set server.resources.limits.memory=<more>"',
+  )
+})
+
+test('a release of plain manifests gets its values by rendering them again', () => {
+  expect(inPod(() => spelled('"holdfast config set maxmemory <more>"'), { HOLDFAST_RENDERED: 'yes' })).toBe(
+    '"helm -n prod template shop <chart> -f <your values> --set server.resources.limits.memory=<more> ' +
+      '| kubectl -n prod apply -f -"',
   )
 })
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import {
   backupBufferOf,
   lackOfMemory,
+  maxmemoryInForce,
   maxmemoryOf,
   needsOf,
   steadied,
@@ -51,6 +52,26 @@ test.each([
   const lack = lackOfMemory(memoryOf(limit), { ...STATE, needs: needsOf(used * MIB, evicts) })
   expect(lack).toEqual(isRefused ? expect.stringContaining(`hold ${used} MiB, which do not fit`) : null)
 })
+
+test.each([
+  [1024, 100, 672, 672],
+  [1024, 100, 0, 779],
+  [0, 100, 672, 672],
+  [640, 384, 672, 445],
+  [512, 288, 672, null],
+  [1024, 500, 672, 500],
+])(
+  '400 of data, a limit of %i, a value of %i and %i before: it starts with %s',
+  (limit, value, had, wanted) => {
+    const memory = { ...memoryOf(limit), isComputed: false, maxmemory: value * MIB }
+    const bytes = maxmemoryInForce(memory, {
+      ...STATE,
+      maxmemory: had * MIB,
+      needs: needsOf(400 * MIB, false),
+    })
+    expect(bytes && Math.floor(bytes / MIB)).toBe(wanted)
+  },
+)
 
 test('the needs follow data that grows, and data that shrinks by more than a tenth', () => {
   const needs = (mebibytes: number) => needsOf(mebibytes * 2 ** 20, false)

@@ -1,6 +1,7 @@
 /* The steps by which the manager takes a release that serves to its wish. */
 import { describe, expect, test } from 'vitest'
 import { nextState, refusalsOf } from '../../../cli/kubernetes/manager/next-state.ts'
+import { needsOf } from '../../../cli/kubernetes/state/memory.ts'
 import type { State } from '../../../cli/kubernetes/state/state.ts'
 import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
 
@@ -22,6 +23,16 @@ test('a release that has what it asks for stays as it is, also while its Secrets
 test('only a rotation changes the password, but the control token changes at once', () => {
   const { state } = next(STATE, {}, SETTLED, { password: 'second', controlToken: 'other' })
   expect(state).toEqual({ ...STATE, controlToken: 'other' })
+})
+
+test('a maxmemory that is too low for the data is put off, and the servers restart when it fits', () => {
+  const wish = { memory: { ...WISH.memory, isComputed: false, maxmemory: 100 * MIB } }
+  const full = next({ ...STATE, needs: needsOf(400 * MIB, false) }, wish).state
+  expect(full).toMatchObject({ maxmemory: STATE.maxmemory, outdated: [] })
+  expect(next(full).state).toMatchObject({ maxmemory: STATE.maxmemory, outdated: [] })
+  const emptied = next({ ...full, needs: needsOf(MIB, false) }, wish).state
+  expect(emptied).toMatchObject({ maxmemory: STATE.maxmemory, outdated: ['r-0'] })
+  expect(next(emptied, wish, REPLACED).state).toMatchObject({ maxmemory: 100 * MIB, outdated: [] })
 })
 
 describe('revisions', () => {
