@@ -66,6 +66,11 @@ spec:
     - ports:
         - protocol: TCP
           port: {{ $part.port }}
+        {{- if eq $component "proxy" }}
+        # After a change of proxy.port, the proxies that have not been replaced yet have the old number.
+        - protocol: TCP
+          port: redis
+        {{- end }}
         {{- with $part.primaryPort }}
         - protocol: TCP
           port: {{ . }}
