@@ -142,6 +142,24 @@ describe.each([
     expect(reply).toContain('server.resources.limits.memory')
   })
 
+  if (kind === 'sentinels' && route === 'manifests')
+    test('a maxmemory that is too low holds up no pod, and comes into force when the data fits', async () => {
+      const sizes = async () => {
+        const servers = await release.pods('server')
+        return String(await Promise.all(servers.map(pod => release.ask(pod, 'CONFIG GET maxmemory'))))
+      }
+      const before = await sizes()
+      await applications.through('maxmemory too low', 'planned', async () => {
+        release.values = { ...release.values, 'server.maxmemory': '100mb' }
+        await release.apply('upgrade')
+        await release.untilEvent(/do not fit into a maxmemory of 100 MiB. They keep a higher one/)
+        await release.kubectl('rollout status sts/holdfast')
+        expect(await sizes()).toBe(before)
+        for (let n = 0; n < 15; n++) await release.ask(await primary(), `DEL {b}large-${n}`)
+        await until('all have it', sizes, text => text.split(`,${100 * 2 ** 20}`).length === 4)
+      })
+    })
+
   if (route === 'manifests')
     test('a majority that was scaled away comes back until the sync set has shrunk', async () => {
       const { values } = release

@@ -1,6 +1,10 @@
-/* A new release follows a Redis outside Kubernetes and takes over, while an application writes to its Service. */
+/*
+ * A new release follows a Redis with a sentinel outside Kubernetes, goes through its failover and takes over,
+ * while an application writes to the release's Service.
+ */
 import { afterAll, expect, test } from 'vitest'
-import { type ServerProcess, startRedis } from '../support/servers.ts'
+import { Conversation } from '../../shared/io/net/conversation.ts'
+import { type ServerProcess, startRedis, startSentinel } from '../support/servers.ts'
 import { openClient } from './applications.ts'
 import { type Experience, Journal } from './journal.ts'
 import { endpointsOf, OWN_ADDRESS, until } from './kubernetes.ts'
@@ -13,6 +17,8 @@ const release = useRelease('follow', {
   'follow.existingSecret': 'old',
 })
 let redis: ServerProcess
+let second: ServerProcess
+let sentinel: ServerProcess
 let journal: Journal
 
 afterAll(() => journal?.stop())
@@ -40,9 +46,20 @@ async function expectAllWrites(scenario: string): Promise<Experience> {
 }
 
 test('the Service leads to the old server, also while a pod is replaced', async () => {
-  redis = await startRedis({ args: ['--bind', '127.0.0.1', OWN_ADDRESS, '--requirepass', PASSWORD] })
+  const bind = ['--bind', OWN_ADDRESS, '127.0.0.1']
+  const args = [...bind, '--requirepass', PASSWORD, '--masterauth', PASSWORD]
+  redis = await startRedis({ args })
+  second = await startRedis({ args: [...args, '--replicaof', OWN_ADDRESS, `${redis.port}`] })
+  await second.says(/Finished with success/)
+  const config = [
+    `requirepass ${PASSWORD}`,
+    `sentinel monitor shop ${OWN_ADDRESS} ${redis.port} 1`,
+    `sentinel auth-pass shop ${PASSWORD}`,
+  ].join('\n')
+  sentinel = await startSentinel({ config, args: bind }, 'redis')
+  await sentinel.says(/\+slave/)
   for (const name of ['shop', 'old']) await release.createSecret(name, { password: PASSWORD })
-  release.values = { ...release.values, 'follow.port': redis.port }
+  release.values = { ...release.values, 'follow.port': sentinel.port }
   await release.install()
   await allRelay()
   journal = new Journal('Service', async () => {
@@ -53,6 +70,15 @@ test('the Service leads to the old server, also while a pod is replaced', async 
   await release.kubectl('delete pod holdfast-0')
   await allRelay()
   await expectAllWrites('a pod is replaced')
+})
+
+test('a failover of the old deployment loses no write, although the deposed primary stays up', async () => {
+  using talk = await Conversation.open({ host: OWN_ADDRESS, port: sentinel.port }, 10_000, ['', PASSWORD])
+  await until('it fails over', async () => (await talk.ask('SENTINEL', 'FAILOVER', 'shop')) === 'OK')
+  await sentinel.says(/\+switch-master/)
+  await allRelay()
+  await expectAllWrites('failover of the source')
+  redis = second
 })
 
 test('the takeover loses no write, and can be typed twice', async () => {

@@ -101,6 +101,22 @@ export async function whileCutOff(node: string, work: () => Promise<unknown>): P
   await work().finally(() => cable('join'))
 }
 
+/** While `work` runs, pods get no answer from the API. The kubelets still do. */
+export async function whileApiIsOutOfReach(work: () => Promise<unknown>): Promise<void> {
+  const rule = 'type filter hook input priority 0; ip saddr 10.244.0.0/16 tcp dport 6443 drop;'
+  await run('nft', ['-f', '-'], `table ip no_api { chain input { ${rule} }; }\n`)
+  await work().finally(() => run('nft', ['delete table ip no_api']))
+}
+
+/** Moves the pod's volume to a small file system, which only its node sees. The next container gets that. */
+export async function shrinkVolume({ uid, node }: Pod, megabytes: number): Promise<void> {
+  const kubelet = (await run('pgrep', ['-f', `^kubelet .*--node-ip 10.200.0.1${node.at(-1)}$`])).trim()
+  const script = `cd /var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~local-volume && volume=$(echo pvc-*) &&
+    mkdir /run/copy && mount -t tmpfs -o size=${megabytes}m tmpfs /run/copy && cp -aT $volume /run/copy &&
+    mount --bind /run/copy $volume && umount /run/copy && rmdir /run/copy`
+  await run('nsenter', ['--target', kubelet, '--user', '--mount', '--pid', 'sh', '-c', script])
+}
+
 /** The node is drained without a flag that overrules a refusal, and takes pods again after `work`. */
 export async function whileDrained(node: string, work: () => Promise<unknown>): Promise<void> {
   await run('kubectl', ['drain', node, '--timeout=4m'])

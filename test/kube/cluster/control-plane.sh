@@ -53,11 +53,13 @@ as_control_plane() {
   make_credentials
   start etcd etcd --data-dir etcd --unsafe-no-fsync --log-level warn
   # This etcd reports no progress of watches, which SizeBasedListCostEstimate would wait for.
+  # The other gate gives pods the zone of their node, as later versions do by default.
   start apiserver kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address $LAN.1 \
     --service-cluster-ip-range $SERVICES.0/24 --tls-cert-file api.crt --tls-private-key-file api.key \
     --token-auth-file tokens.csv --authorization-mode RBAC --kubelet-preferred-address-types InternalIP \
     --service-account-issuer https://kubernetes.default.svc --service-account-key-file accounts.key \
-    --service-account-signing-key-file accounts.key --feature-gates SizeBasedListCostEstimate=false
+    --service-account-signing-key-file accounts.key \
+    --feature-gates SizeBasedListCostEstimate=false,PodTopologyLabelsAdmission=true
   within 120 kubectl get --raw /readyz
   start controllers kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
     --root-ca-file ca.crt --service-account-private-key-file accounts.key --flex-volume-plugin-dir "$state/flex"
