@@ -35,7 +35,7 @@ test('status is healthy with that certificate, and knows the zones', async () =>
   const [crt, key, ca] = ['pods.crt', 'pods.key', 'ca.crt'].map(file => certificates.read(file))
   await release.createSecret('certificate', { 'tls.crt': crt!, 'tls.key': key!, 'ca.crt': ca! })
   await applications.install()
-  const report = await until('it is healthy', status, text => /^healthy/m.test(text))
+  const report = await until('it is healthy', status, text => /^mymaster: healthy/.test(text))
   expect(report).toContain('Any one zone can fail: zone-1, zone-2, zone-3.')
   expect(report).not.toContain('expires')
 })
