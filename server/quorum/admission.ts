@@ -21,7 +21,9 @@ const OF_LIBRARIES = ['function|list', 'function|dump']
 /** Their effect is in the record of the shard. */
 const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 
-/** So many bytes may always be uncommitted before writers wait, and before those do whose replies do not. */
+/**
+ * Writers are throttled when more than this is uncommitted; the second for those whose replies do not wait.
+ */
 const AHEAD_BYTES = 1 << 20
 const UNAWAITED_AHEAD_BYTES = 32 << 20
 /** For so long after a takeover from an outside primary, no request times out: a sync set is founded. */
@@ -30,10 +32,11 @@ const TAKEOVER_MS = 10_000
 interface QuorumFacts {
   /** Monotonic ms. */
   now(): number
-  /** Whether this server is in a shard with a sync set; and whether the bus lacks its role there. */
+  /** Whether this server is in a shard of a cluster, and that has a sync set. */
   governsShard(): boolean
+  /** Whether the cluster bus has yet to give this server the role that it has in the sync set. */
   awaitsRole(): boolean
-  /** See `SiteRules`. */
+  /** Why the state of the two sites makes requests wait, or null. */
   hold(): string | null
   /** Until when this primary has its lease, monotonic ms. */
   leaseUntil(): number

@@ -1,6 +1,15 @@
 /**
- * The first sync set of a deployment is the voters of its record, under the member IDs that the record has
- * for them. Each ID is bound to one set, and a wiped disk has a new ID, so no second set finds a majority.
+ * Founds the first sync set of a deployment that has a record of its members. `holdfast members found` writes
+ * that record, with the member ID of each voter.
+ *
+ * 1. The primary waits until the voters replicate from it (`Roster.obstacle`).
+ * 2. It asks each voter, and goes on only if all answer that they are in no set.
+ * 3. It creates a set of these voters with itself as the leader of epoch 1, saves it, and sends heartbeats.
+ * 4. Each voter saves the set when it first hears of it (`Follower.bind`). The leader serves when a majority
+ *    has granted it the lease.
+ *
+ * Two servers cannot both found a set that works. A member ID is bound to the first set that it hears of, and
+ * a server that has lost its disk has a new ID, so a second set finds no majority among the recorded IDs.
  */
 
 import type { Event } from './core/events.ts'
@@ -25,13 +34,17 @@ export class Bootstrap {
     this.founder = founder
   }
 
-  /** Only a majority can end a set, so it is not founded before all voters have answered as members. */
+  /**
+   * Once a set exists, even dissolving it takes a majority. So none is founded before all voters have
+   * answered.
+   */
   attempt(from: Member, members: readonly Member[]): void {
     if (this.unanswered > 0) return
     const { founder } = this
     const others = members.filter(({ id }) => id !== from.id)
     let areFree = true
-    // A member of a dissolved set may return, so the new one must come after all that any voter has had.
+    // A member of a dissolved set may return and call. So the generation must be later than any voter has
+    // had.
     let last = founder.set
     const answered = (): void => {
       if (--this.unanswered === 0 && areFree && founder.isFoundingDue)

@@ -1,9 +1,11 @@
 /**
- * A member that loads its files asks for the history of the leader, so that it does not apply writes that
- * were never committed: only a full sync could take them back.
+ * A primary logs writes that are never committed, and crashes. Another member is elected. If the first loaded
+ * its whole file at its restart, only a full sync could take those writes back. So a member that loads asks
+ * the leader which replication IDs its log has, and up to where, and stops loading where the two logs part.
  *
- * Only a leader whose first entry is committed tells it, and it counts only if its epoch is later than our
- * data's. Then every majority has a member with later data than ours, so no election depends on what we cut.
+ * Only a leader whose first entry is committed answers, and the answer counts only if its epoch is later than
+ * that of our data. Then every majority has a member with later data than ours, so no election depends on
+ * what we cut.
  */
 import { parseBranches } from '../log/ancestry.ts'
 import type { LeadingHistory } from '../persistence/aof/loaded-log.ts'
@@ -20,7 +22,7 @@ const ASK_AGAIN_MS = 20
 /** Null if there is no such leader. An election that is under way is waited for, for two lease times. */
 export function* askLeader({ core: { ctx }, links }: Quorum, turns: Turns): Task<LeadingHistory | null> {
   const { set, id, epoch, dataEpoch, dataOffset, closedAt } = ctx.state
-  // A member that has less than it had at its shutdown, or at `dataOffset`, counts as damaged.
+  // After an orderly shutdown nothing is cut: a member with less than it had then would count as damaged.
   if (!governs(set) || closedAt >= 0) return null
   const others = set.members.filter(member => member.id !== id)
   const isLater = (report: Report | null): report is Report =>

@@ -1,7 +1,8 @@
 /**
- * Tells when a leader goes on without writes that this member has. That is usual for uncommitted ones. For
- * committed ones, a voter's whole directory must have gone back in time, which nobody could see while this
- * member was away.
+ * Logs when a new leader's log lacks writes that this member had. That is usual for uncommitted writes. If
+ * they were committed, a voter's whole directory must have gone back in time while this member was away, and
+ * it is reported as damage. The last known commit offset is kept in the checksum file of the append only
+ * file.
  */
 import type { Server } from '../engine/server.ts'
 import type { KnownCommit } from '../persistence/aof/checksums.ts'
@@ -38,10 +39,11 @@ export class LostWrites {
     if (set === null || !isRatified(set)) return
     const setId = set.id.slice(0, ID_CHARS)
     const known = this.sumFile.commit?.[0] === setId ? this.sumFile.commit : undefined
-    // Only an epoch that our data has reached is certain to last.
+    // Until our log has reached the new epoch, that leader may still be replaced by one that has our writes.
     if (!intact || stream !== replid) return
     const isSame = known?.[1] === dataEpoch && replid.startsWith(known[2])
-    // A server may enter a site's first epoch with the stream of the second.
+    // The streams are compared, not the epochs: in a site that has just become active, one epoch number can
+    // stand for two streams.
     if (known !== undefined && !replid.startsWith(known[2])) this.compare(known, state)
     const offset = Math.max(confirmation.commit.offset, isSame ? known[3] : -1)
     if (!isSame || offset > known[3])

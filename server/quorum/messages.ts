@@ -31,7 +31,9 @@ const envelope = record({
   deployment: optional(assumed<string>()),
 })
 
-/** Asks for the server's state; it binds nobody. A `join` also asks a primary to contact the sender. */
+/**
+ * Asks for a report, and changes nothing. With `join`, a leader also begins to send heartbeats to the sender.
+ */
 const preVote = record({
   ...envelope.fields,
   kind: oneOf(['probe', 'join']),
@@ -55,7 +57,7 @@ const heartbeat = record({
   ...envelope.fields,
   kind: oneOf(['heartbeat']),
   set: syncSet,
-  /** The replication ID of the epoch, and the offsets after its first entry, committed, and logged. */
+  /** The epoch's replication ID. The offsets are those after its first entry, committed, and logged. */
   replid: id,
   mark: count,
   commit: count,
@@ -66,7 +68,7 @@ const heartbeat = record({
    */
   stalledMs: optional(count),
   needed: optional(count),
-  /** The epoch history of the leader's log. 0.3 sends none. */
+  /** Where the epochs in the leader's log begin. Release 0.3 omits it. */
   milestones: optional(listOf(epochStart)),
 })
 export interface Heartbeat extends Infer<typeof heartbeat> {}
@@ -90,9 +92,9 @@ const receipt = record({
   waiting: flag,
   /** The host that the request came from. */
   seen: word,
-  /** It is a member of the provisional set in the request, and will never take that. 0.3 omits this. */
+  /** It will never take the provisional set in the request (automatic/founder.ts). Release 0.3 omits it. */
   declines: optional(assumed<boolean>()),
-  /** See `Durability`. 0.3 never says so. */
+  /** See `Durability.lacksSync`. Release 0.3 omits it. */
   lacksSync: optional(assumed<true>()),
 })
 export interface Receipt extends Infer<typeof receipt> {}
@@ -106,22 +108,25 @@ const report = record({
   leading: flag,
   /** It takes writes without a quorum, and is not founding a set. */
   asynchronous: flag,
-  /** It has everything that it ever confirmed, and this data. */
+  /** It still has every write that it has confirmed, so its vote counts. */
   intact: flag,
-  /** It is not intact, and no waiting changes that, as it does for one that loads. 0.3 never says so. */
+  /** It has loaded its data, and is not intact. Release 0.3 omits it. */
   lost: optional(assumed<true>()),
-  /** No leader has seen its data since it came from the disk. Not from 0.4. */
+  /** It has confirmed nothing since its start. Releases up to 0.4 omit this and the next two. */
   restarted: optional(assumed<true>()),
-  /** See `Durability.doubt`. Not from 0.4. */
+  /** See `Durability.doubt`. */
   unsure: optional(assumed<true>()),
-  /** It still counts as loading, but has applied its whole log, and is about to vote. Not from 0.4. */
+  /** It still counts as loading, but has applied its whole log, and can vote in a moment. */
   opening: optional(assumed<true>()),
   /** With `lost`, or without a leader: the last stream that it had confirmed. */
   lostTerm: optional(term),
   dataEpoch: count,
-  /** Later while an intact member catches up: elections go by the epoch that it has saved. Not from 0.3. */
+  /**
+   * The epoch that its log has reached. While an intact member catches up, this is later than `dataEpoch`,
+   * which is the saved one. Release 0.3 omits this and the next.
+   */
   heldEpoch: optional(count),
-  /** The epoch history, for a candidate that copies the data. Not from 0.3. */
+  /** Where the epochs in its log begin, for a candidate that copies that log. */
   milestones: optional(listOf(epochStart)),
   replid: id,
   offset: count,
@@ -129,7 +134,7 @@ const report = record({
   leaseHolder: id,
   leaseLeftMs: count,
   holderGone: flag,
-  /** The branches of a leader whose first entry is committed (`leading-history.ts`). */
+  /** From a leader whose first entry is committed: the replication IDs in its log (leading-history.ts). */
   history: optional(anyString),
 })
 export interface Report extends Infer<typeof report> {}

@@ -79,7 +79,7 @@ export class Performer {
       case 'cutStream':
         return replication.link.suspend()
       case 'vouch':
-        // Without a place in another history the data is the start of a new one, which others can copy.
+        // Data that was loaded without a replication ID begins a history of its own, which others can copy.
         replication.history.known = true
         if (action.replid !== null) replication.history.continueFrom(action.replid, server.replicationLog.end)
         return

@@ -7,13 +7,15 @@ export interface Roster {
   readonly id: string
   /** Null without a record. */
   readonly voters: readonly Member[] | null
-  /** Whether the data is whole, and reaches at least to the deployment's founding. */
+  /** Whether the data is undamaged, and has at least the log entry that founded the deployment. */
   readonly hasFoundedData: boolean
   /** A leader of our deployment has called this server, which has no sync set. */
   calledBy(leader: Member): void
   /** Why the voters cannot become a sync set now, or null. */
   obstacle(): string | null
+  /** Whether the record lets that replica become the primary. */
   mayLead(peer: ReplicaPeer): boolean
+  /** Whether that replica belongs to another deployment. */
   isStranger(peer: ReplicaPeer): boolean
 }
 

@@ -53,7 +53,7 @@ export class StateFile {
   private line: Uint8Array = new Uint8Array(0)
   /** The file that ends with our last line, and its size; null if there is none, or a save is under way. */
   private complete: (Summed & { readonly path: string }) | null = null
-  /** Counts the times that the file was changed behind the back of a save. */
+  /** Counts the blocking writes and removals. A save that was running during one of them is void. */
   private overtaken = 0
   private readonly server: Owner
   private readonly files: Files
@@ -89,7 +89,7 @@ export class StateFile {
     const line = trim(lastLine(plainText(latin1(bytes))))
     const [, sum, rest = '', saves, hasSums] = SUMMED.exec(line) ?? []
     const isRight = sum === sumOf(rest)
-    // Damage may have hit either sign of a sum.
+    // A line without a checksum is from an earlier release, unless what is left of it shows that it had one.
     if (!isRight && (sum !== undefined || line.includes('","format":'))) return this.setAside(WRONG_SUM)
     if (Number(saves) < this.sumFile.saves) return this.setAside('it lacks its last saves')
     this.saves = Number(saves ?? 0)
@@ -99,10 +99,13 @@ export class StateFile {
     return state ?? (isLater ? this.refusal() : this.setAside('it cannot be parsed'))
   }
 
-  /** A member that has forgotten a vote must not vote again under the same ID. */
+  /**
+   * Renames a damaged file. The server gets a new member ID, because under the old one it could vote twice.
+   */
   private setAside(what: string): string | null {
     const { path, server } = this
-    // Only this file knew of the sync set: without it, the server could take writes on its own.
+    // Nothing but this file says that the server is in a sync set. Without it, the server would take writes
+    // on its own, so it does not start.
     if (server.settings.quorumWrites === 'no' && server.store.text('deployment-id') === '') {
       server.damage.found(path, what, 'Add quorum-writes to the configuration before you remove it.')
       return this.refusal()

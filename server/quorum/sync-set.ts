@@ -1,4 +1,12 @@
-/** The sync set: the servers of which a majority must have a write, and elects the primary. */
+/**
+ * The sync set: the servers of which a majority must have a write, and elects the primary. It is Raft's
+ * configuration, but is not in the log: each heartbeat carries the leader's version, and each member saves
+ * it.
+ *
+ * A set changes in three ways. A new *version* adds or removes a member, or changes the mode. A new *epoch*
+ * has a new leader. A new *generation* is another set, with another ID, that replaces this one without its
+ * consent.
+ */
 import {
   address,
   anyString,
@@ -31,7 +39,10 @@ const addressName = where(anyString, name => name.length <= 512)
 export const syncSet = record({
   /** Random, and the same in all versions. */
   id,
-  /** The ID of the first generation. An address may pass to a server of another deployment. */
+  /**
+   * The ID of the first generation. Sets of different origins ignore each other, because an address may pass
+   * to a server of another deployment.
+   */
   origin: id,
   /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
   generation: count,
@@ -44,9 +55,12 @@ export const syncSet = record({
   version: count,
   /** `no`: the set was dissolved, and is kept to tell members that have not heard of it. */
   mode: oneOf(QUORUM_MODES),
-  /** Its first members are still catching up: it has promised nothing, and elects nobody. */
+  /** The first stage of automatic founding (automatic/adapter.ts). Such a set confirms and elects nothing. */
   founding: flag,
-  /** See `isProvisional`. An epoch, not a flag: a leader of 0.3 would pass a flag on, and serve. */
+  /**
+   * Equal to `epoch` while the set `isProvisional`. A leader of release 0.3 knows no such stage, and serves.
+   * It would pass a flag on unchanged, but this number ceases to match with its election.
+   */
   provisionalIn: optional(count),
   /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
   ending: flag,
@@ -66,6 +80,7 @@ export function isProvisional(set: SyncSet): boolean {
   return set.provisionalIn === set.epoch && governs(set)
 }
 
+/** Whether the founding is complete, so that the set may confirm writes. */
 export function isRatified(set: SyncSet): boolean {
   return governs(set) && !isProvisional(set)
 }

@@ -115,10 +115,10 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   isChangingLeader(): boolean {
     const { follower, leadership } = this.quorum.core
-    const { election, leader } = leadership
+    const { election, role } = leadership
     if (!this.governs) return false
-    if (this.isNominated || leadership.takingOver !== null || leader !== null) return true
-    if (election?.ordered || election?.isCandidate) return true
+    if (this.isNominated || election?.ordered) return true
+    if (role !== 'follower' && role !== 'pre-candidate') return true
     return (
       follower.backsCandidate || (follower.leader !== null && this.leaderNode !== this.state.myself.primary)
     )

@@ -1,20 +1,21 @@
 /**
- * Automatic founding, for servers without a `deployment-id` and beside releases 0.3 and 0.4. Nobody has named
- * the founders, so a set passes three stages:
+ * Automatic founding, for servers without a `deployment-id`, and for those beside releases 0.3 and 0.4. No
+ * record says who the founders are, so a primary founds a set with the replicas that it has, in three stages:
  *
- *   founding     Its servers hold their reads, but may be promoted or follow another server. This ends when
- *                `quorum-min-servers` have caught up.
- *   provisional  They elect leaders and change members, but take no write until all have saved one version
- *                (`founder.ts`). Beside 0.3 this is skipped, and a founder that has left the stream does not
- *                vote until it has caught up.
- *   ratified     They serve, once a majority has saved that.
+ * 1. *founding*: The primary leads a set of itself, and its replicas catch up. Reads wait, but any of these
+ *    servers may still be promoted, or follow another. The stage ends when `quorum-min-servers` have caught
+ *    up.
+ * 2. *provisional*: These servers are the members. They elect leaders, but take no write until all of them
+ *    have saved the same version (founder.ts). Release 0.3 does not know this stage, so beside it the stage
+ *    is skipped; a founder that has left the stream then does not vote until it has caught up.
+ * 3. *ratified*: The set serves, once a majority has saved this version.
  *
- * This wraps the core, and does nothing for a set that is founded from a record.
+ * This class wraps the core's `step`. It does nothing for a set that is founded from a record.
  */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { nameOf } from '../../peers/address.ts'
 import type { Adapter } from '../core/context.ts'
-import type { Action, Event, Link, Standing } from '../core/events.ts'
+import type { Action, Event, Link, MemberProgress } from '../core/events.ts'
 import { type Facts, replicasOf } from '../core/facts.ts'
 import { type Core, step } from '../core/step.ts'
 import { isProvisional, isRatified, MEMBERS_MAX, type SyncSet } from '../sync-set.ts'
@@ -119,7 +120,7 @@ export class AutomaticFounding implements Adapter {
     return this.founder.admits(set)
   }
 
-  nextStage(statuses: readonly Standing[]): Partial<SyncSet> | null {
+  nextStage(statuses: readonly MemberProgress[]): Partial<SyncSet> | null {
     const { ctx, leadership } = this.core
     const leader = leadership.leader!
     const { set } = leader
@@ -138,7 +139,7 @@ export class AutomaticFounding implements Adapter {
     }
   }
 
-  /** `Rivals` goes by the addresses of the first members. */
+  /** Notes the addresses of the first members in the set, by which `Rivals` recognises a second founding. */
   amend(set: SyncSet): SyncSet {
     const { minServers, voters } = this.core.ctx.setting
     const isGrowing = voters === null && (set.founders?.length ?? 0) < minServers

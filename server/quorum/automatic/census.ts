@@ -13,7 +13,10 @@ import type { Shard } from '../shard.ts'
 /** Sentinels connect again within a second, and the members of a set call sooner; ms. */
 const LISTEN_MS = 1250
 const COUNT = new RegExp(`^${KNOWN_SERVERS}(\\d{1,4})(${MERELY_UP})?$`)
-/** A count marked `MERELY_UP` expires unless it is repeated within this time; ms. */
+/**
+ * A count that ends in `MERELY_UP` rests only on servers being up, not on their data. It expires after this
+ * many ms unless it is repeated.
+ */
 const UP_MS = 25_000
 /** A replica behind a partition stays online until `repl-timeout`. It must stop counting before `UP_MS`. */
 const LAG_MAX_SECONDS = 10
@@ -58,12 +61,14 @@ export class Census {
     return null
   }
 
-  /** This server has started as a primary without a sync set, or has become one. */
+  /** Called when this server has started as a primary without a sync set, or has become one. */
   beginCount(): void {
     this.listensUntil = this.now() + LISTEN_MS
   }
 
-  /** It has a set or a primary, or needs none: the count says nothing about a later founding. */
+  /**
+   * Called when it has a set or a primary, or needs neither. The counts say nothing about a later founding.
+   */
   endCount(): void {
     this.listensUntil = 0
     this.counts.clear()
@@ -77,12 +82,15 @@ export class Census {
     return this.listensUntil > 0 && this.owner.roster.id === ''
   }
 
-  /** While it counts: the servers of its deployment that do not follow it. */
+  /** While it counts: the number of its deployment's servers that do not replicate from it. */
   get absent(): number {
     return this.isCounting ? Math.max(0, (this.owner.shard?.knownServers() ?? this.known) - this.inSync) : 0
   }
 
-  /** Of an expired count a majority remains: the others may be founding a set behind a partition. */
+  /**
+   * How many servers the founding waits for. When a count has expired, we still wait for a majority of it:
+   * the other servers may be founding a set behind a partition.
+   */
   private get known(): number {
     let known = 0
     for (const { servers, until } of this.counts.values())

@@ -23,7 +23,10 @@ export class Founder {
     this.durability = durability
   }
 
-  /** Before we take a set that another server tells of. */
+  /**
+   * Another server has a provisional set with us as a member, and we have only its founding stage. If we have
+   * been promoted or have followed another server since, our log is not that set's, so we abandon it.
+   */
   consider(set: SyncSet | null): void {
     const { ctx, durability } = this
     const ours = ctx.state.set
@@ -32,13 +35,16 @@ export class Founder {
     if (!follows) this.abandon('this server has left its stream')
   }
 
-  /** No member returns to a set before that is ratified: others may have abandoned it on its word. */
+  /**
+   * Once we have left a provisional set, we take it again only when it is ratified: other members may have
+   * abandoned it because we declined.
+   */
   admits(set: SyncSet): boolean {
     if (this.ctx.state.set?.id === set.id || isRatified(set)) return true
     return !this.declined.has(set.id) && !this.isAskedBy(set)
   }
 
-  /** Whether we answer that we will never take that set. A restart must not undo that. */
+  /** Whether we answer that we will never take that set. We say so only when our other set is on disk. */
   declines(set: SyncSet | null): boolean {
     const { saved, state } = this.ctx
     if (!this.isAskedBy(set) || state.set?.id === set.id || saved.set !== state.set) return false
@@ -46,14 +52,20 @@ export class Founder {
     return true
   }
 
-  /** `set`: the version in our request. A later one may be ratified without that member. */
+  /**
+   * A member has answered a request with that version of our set. If we have made a later version since, that
+   * may be ratified without this member, so its refusal does not count.
+   */
   answered(set: SyncSet | null, { declines }: Receipt): void {
     const ours = this.ctx.state.set
     if (declines && ours !== null && ours.id === set?.id && isProvisional(ours) && !replaces(ours, set))
       this.abandon('a member has declined it')
   }
 
-  /** What remains is a founding without a leader, which keeps the origin and generation for the next. */
+  /**
+   * We keep a set in the founding stage under a new ID, only to pass its origin and generation on to the
+   * next.
+   */
   private abandon(reason: string): void {
     const { ctx } = this
     const id = ctx.random.hex(40)

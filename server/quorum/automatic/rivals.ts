@@ -71,7 +71,7 @@ export class Rivals {
       this.stranger = null
       this.follower.adopt(set)
     } else if (set.origin !== ours?.origin) {
-      // This caller may have missed a ratification that another has told us of.
+      // This member may have missed the ratification of its set, which another member has told us of.
       const known = this.stranger?.set
       const isStale = known?.id === set.id && isProvisional(set) && !isProvisional(known)
       this.stranger = { set: isStale ? known : set, at: ctx.now }
@@ -101,7 +101,9 @@ export class Rivals {
     if (ctx.now - stranger.at <= validMs) this.meet(stranger.set)
   }
 
-  /** A member with a rival tells both sets, and so hears of the generation that ends the dispute. */
+  /**
+   * A member with a rival keeps contacting both sets, and so hears of the generation that ends the dispute.
+   */
   tick(): void {
     const { ctx } = this
     const { rival, set } = ctx.state
@@ -110,6 +112,7 @@ export class Rivals {
       if (ctx.isIdle(link)) ctx.ask(link, { kind: 'join', from: ctx.self, set, rival }, 'news')
   }
 
+  /** Our set and an earlier one claim the same deployment. */
   private meet(rival: SyncSet): void {
     const { ctx } = this
     if (!governs(ctx.state.set) || ctx.state.rival !== undefined) return
@@ -134,7 +137,7 @@ function isFoundedOn(set: SyncSet, earlier: SyncSet): boolean {
   const founders = set.members.map(nameOf).filter(name => set.founders?.includes(name))
   const isRelated = [set.origin, set.absorbed].includes(earlier.origin) || earlier.absorbed === set.origin
   if (isRelated || set.shard?.id !== earlier.shard?.id) return false
-  // A common member declines it.
+  // A server that is a member of both declines the provisional one, which is then abandoned.
   if (isProvisional(earlier) && earlier.members.some(({ id }) => isMember(set, id))) return false
   const taken = earlier.members.filter(member => founders.includes(nameOf(member))).length
   const isSmaller = taken > 0 && taken === set.founders!.length

@@ -1,21 +1,26 @@
-/** The step that is being taken: its facts, its actions, and the member's state with its saves. */
+/**
+ * What all parts of the core share: the facts and the actions of the current step, this member's state with
+ * its saves, and the links to the other members.
+ */
 
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Random } from '../../../shared/ports/random.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Request } from '../messages.ts'
 import type { Member, SyncSet } from '../sync-set.ts'
-import type { Action, Ask, Link, Sequel, Standing } from './events.ts'
+import type { Action, Ask, Link, MemberProgress, Sequel } from './events.ts'
 import type { Facts, Setting } from './facts.ts'
 import { type MemberState, needsFile } from './member-state.ts'
 
-/** Where automatic founding (../automatic) has a say. A set that is founded from a record needs none. */
+/** The hooks of automatic founding (../automatic). A set that is founded from a record needs none. */
 export interface Adapter {
   /** The set, the role or the lease may have changed. */
   changed(): void
+  /** Whether this server may take that set. */
   admits(set: SyncSet): boolean
-  /** On the leader: a change that comes before any other; and the last word on each new version. */
-  nextStage(statuses: readonly Standing[]): Partial<SyncSet> | null
+  /** On the leader: the next stage of the founding, which comes before any other change of the set. */
+  nextStage(statuses: readonly MemberProgress[]): Partial<SyncSet> | null
+  /** On the leader: adds its own fields to each new version of the set. */
   amend(set: SyncSet): SyncSet
 }
 
@@ -28,11 +33,14 @@ export class Context {
   /** By the name of the address. */
   readonly links = new Map<string, Link>()
   readonly callers: Callers = new Callers(this)
-  /** Draws the consequences of a change of the set, the role or the lease. */
+  /** Call it after a change of the set, the role or the lease. */
   readonly changed: () => void
-  /** The host that another member has first seen our requests come from; '' before that. */
+  /** Our own host, as the first member that answered us has seen it; '' before that. */
   seenAs = ''
-  /** Decisions go by `state`. What others rely on must also be in `saved`, which this process has written. */
+  /**
+   * Decisions go by `state`, which changes at once. `saved` is what this process has last written to disk.
+   * Nothing is promised to another server before it is in both.
+   */
   state: MemberState
   saved: MemberState
   /** Why the last save has failed, or null. */
@@ -41,7 +49,7 @@ export class Context {
   /** When that save began, and how long all earlier ones took. */
   private savingSince = 0
   private savedForMs = 0
-  /** These wait for the save that is under way, and for the one after it. */
+  /** The events that wait for the running save, and those that wait for the one after it. */
   private awaiting: Sequel[] = []
   private awaitingNext: Sequel[] = []
   private actions: Action[] | null = null
@@ -85,8 +93,8 @@ export class Context {
   }
 
   /**
-   * A clock that stands still during a save, for timeouts on which no safety depends. Requests wait for our
-   * disk then, and those that we wait for are likely to wait for theirs.
+   * A clock that stands still during a save, for timeouts on which no safety depends. While our disk is slow,
+   * the other members' disks are likely to be slow too, and an election that timed out would never finish.
    */
   get patientNow(): number {
     return (this.saving === null ? this.now : this.savingSince) - this.savedForMs
@@ -100,14 +108,17 @@ export class Context {
     if (this.saving === null) this.beginSave()
   }
 
-  /** Goes on when the actions so far are performed, and saving the present state has succeeded or failed. */
+  /** Feeds the event back once the actions so far are performed, and saving the present state has ended. */
   whenSaved(event: Sequel): void {
     if (this.saving === null) this.emit({ type: 'next', event })
     else if (this.saving === this.state) this.awaiting.push(event)
     else this.awaitingNext.push(event)
   }
 
-  /** A disk may hang for days, in which others give up their requests and repeat them. */
+  /**
+   * Forgets the answers for a closed connection. While a disk hangs, the other members keep reconnecting and
+   * asking again, and the waiting answers would pile up.
+   */
   dropAnswers(connection: number): void {
     const isWanted = (event: Sequel): boolean =>
       event.type !== 'answer' || event.asked.connection !== connection
@@ -174,11 +185,14 @@ interface Caller {
   readonly until: number
 }
 
-/** For how long a server that has asked us is contacted, ms. */
+/** For how long we keep contacting a server that has sent us a request, ms. */
 export const CALLER_MS = 3000
 const CALLERS_MAX = 32
 
-/** Servers that have asked to join, and members of an earlier generation: the set lacks their addresses. */
+/**
+ * Servers that we must contact although the set does not have their addresses: those that have asked to join
+ * or have moved, and the members of an earlier generation.
+ */
 class Callers {
   private readonly byId = new Map<string, Caller>()
   private readonly clock: { readonly now: number }

@@ -8,11 +8,15 @@ import type { Follower } from './follower.ts'
 
 export class Discovery {
   /**
-   * Whether the primary that we follow, or followed until we became one, takes writes without a quorum. Then
-   * so do we, until a sync set has its members: a rolling change of `quorum-writes` does not stop them.
+   * Whether our primary takes writes without a quorum, or did so until we were promoted. Then we serve
+   * without one too, until a sync set is founded. So a rolling change of `quorum-writes` does not stop the
+   * writes.
    */
   asynchronous = false
-  /** The last connection found to lead to the leader under another name, and the last in question. */
+  /**
+   * For `leaveChain`: the last connection that has turned out to lead to the leader, and the one being
+   * checked.
+   */
   private direct: number | null = null
   private doubted: { readonly term: Follower['term']; readonly connection: number | null } | null = null
   private readonly ctx: Context
@@ -32,7 +36,7 @@ export class Discovery {
     this.join(ctx.setting.primary)
     // Our address may have changed, or the leader may have removed us.
     if (governs(set)) for (const member of set.members) if (!ctx.isSelf(member)) this.join(member)
-    // Our primary may have lost the set whose data we have copied.
+    // We have copied our primary's data, and it has since lost its state. See `Follower.recognizeData`.
     if (set === null && !ctx.setting.isLinkUp) this.askCallers()
   }
 
@@ -61,7 +65,7 @@ export class Discovery {
     else ctx.emit({ type: 'follow', address: term!.leader })
   }
 
-  /** On a server without a set: finds out what the members have that call it. */
+  /** On a server without a set: asks the members that contact it for their reports. */
   askCallers(): void {
     const { ctx } = this
     for (const { member, set } of ctx.callers.list()) {
@@ -73,7 +77,8 @@ export class Discovery {
 
   surveyAnswered(report: Report): void {
     const { facts } = this.ctx
-    // A set that we have left for another primary calls us too.
+    // Only the set of our own primary matters. One that we have left for another primary may still contact
+    // us.
     if (facts.isReplica && report.set?.members.some(member => sameAddress(member, facts.setting.primary)))
       this.follower.recognizeData(report)
   }
@@ -91,7 +96,8 @@ export class Discovery {
     if (!facts.isReplica) return
     ctx.seenAs ||= report?.seen ?? ''
     follower.learn(report?.set ?? null)
-    // An election alone is no reason: a member takes no stream until a leader can call it.
+    // Only if that member has lost its data. During an ordinary election we stay without a set, because a
+    // member takes no stream until a leader has contacted it.
     if (report?.lost) follower.recognizeData(report)
     if (governs(ctx.state.set) || !sameAddress(link.address, facts.setting.primary)) return
     // We are new, and were configured with the address of a primary that has been replaced since. That

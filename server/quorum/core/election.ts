@@ -1,13 +1,15 @@
 /**
- * One attempt of this server to become the leader.
+ * One attempt of this server to become the leader. It has the two roles that etcd's Raft has.
  *
- *   PreVote      Asks the members for their state. Nothing changes unless a majority can answer for their
- *                data.
- *   RequestVote  They promise a new epoch, cut the old stream, and report what they have. Any majority
- *                contains a member with every committed write: the one with the greatest epoch and offset.
- *   catch up     If that is another server, this one copies its data.
+ * As a *pre-candidate* it sends PreVote, which changes nothing: it only asks the members for their state. It
+ * goes on if a majority is intact, and no member knows of a leader or another candidate.
  *
- * It has won when it has that data, and the lease of the old leader has surely ended.
+ * As a *candidate* it sends RequestVote with a new epoch. Each member that votes stops taking the old
+ * leader's stream, and then reports how much data it has. Every committed write is on a majority, so the most
+ * advanced voter of any majority has them all. Unlike in Raft, a voter does not refuse a candidate with less
+ * data. The candidate instead copies the data of that voter, its *donor*.
+ *
+ * The candidate has won when it has that data, and the lease of the old leader has surely ended.
  */
 
 import { REFUSED } from '../../../shared/ports/dial.ts'
@@ -28,42 +30,52 @@ import type { Follower } from './follower.ts'
 
 interface ElectionOptions {
   readonly ordered: boolean
-  /** An epoch that some server has promised already. */
+  /** The new epoch must be later than this one, which some member has promised already. */
   readonly after: number
   won(epoch: number): void
 }
 
 interface Answer {
   readonly report: Report
-  /** Null for this server. */
+  /** Null for this server's own answer. */
   readonly link: Link | null
   readonly at: number
 }
 
-/** A candidate that has met another waits at random for up to this share of the lease time. */
+interface Candidate {
+  readonly role: 'candidate'
+  readonly epoch: number
+  /** If our own vote is not saved by this time, we stop asking, so that the voters are free for another. */
+  readonly ownVoteDueAt: number
+  /** Since when a majority has voted, and for how many lease times the other votes are waited for. */
+  late: { since: number; leases: number } | null
+  donor: Answer | null
+}
+
+type Phase = { readonly role: 'pre-candidate' } | Candidate
+
+const PRE_CANDIDATE: Phase = { role: 'pre-candidate' }
+/** After a split vote, a candidate waits at random for up to this share of the lease time. */
 const BACK_OFF = 0.25
-/** For so many lease times it shows that it is at work although its own promise is not saved. */
-const PROMISE_LEASES = 4
+/** The lease times that saving our own vote may take. */
+const OWN_VOTE_LEASES = 4
 /** For this share of the lease time, a majority that needs a restarted member waits for the other votes. */
 const LATE_VOTES = 0.25
-/** For so many lease times if a member only has to sync its files: it cannot cut its log any more. */
+/** It waits for so many lease times if a member has loaded its whole log, and only has to sync its files. */
 const OPENING_LEASES = 3
 
 export class Election {
-  /** Somebody has chosen this server. Otherwise it stands only while no member knows another. */
+  /**
+   * A sentinel, an operator or the last leader has chosen this server, so it replaces even a working leader.
+   * Otherwise it stands only while no member knows of a leader or another candidate.
+   */
   readonly ordered: boolean
-  /** The member whose data is being copied. */
-  donor: Answer | null = null
   /** Why it has not won yet. */
   obstacle = 'asking the members'
-  /** 0 during the PreVote. */
-  epoch = 0
+  phase: Phase = PRE_CANDIDATE
   private notBefore = 0
-  private promiseDueAt = 0
-  /** Since when a majority has voted, and for how many lease times the others are waited for. */
-  private late: { since: number; leases: number } | null = null
   private over = false
-  /** Answers to requests of an earlier round are ignored. */
+  /** By member ID. Each phase gets a new map, so that late answers to an earlier one are ignored. */
   private answers = new Map<string, Answer>()
   private readonly ctx: Context
   private readonly follower: Follower
@@ -80,9 +92,9 @@ export class Election {
     return this.ctx.state.set!
   }
 
-  /** Whether the PreVote is over, and the members have been asked for their votes. */
-  get isCandidate(): boolean {
-    return this.epoch > 0
+  /** The member whose data is being copied. */
+  get donor(): Answer | null {
+    return this.phase.role === 'candidate' ? this.phase.donor : null
   }
 
   pullsFrom(address: Address): boolean {
@@ -93,16 +105,17 @@ export class Election {
     this.over = true
   }
 
-  /** Asks every member again, which also shows them that we are still at work. */
+  /** Asks every member again. A voter backs a candidate only for as long as that keeps asking. */
   tick(): void {
     const { donor, ctx } = this
     const now = ctx.now
     const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
-    if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.restart()
-    // If our disk hangs, the voters must not wait for us for ever.
-    const hangs = this.isCandidate && !this.answers.has(ctx.state.id) && now > this.promiseDueAt
-    if (now < this.notBefore || hangs) return
-    if (this.isCandidate) this.follower.back(ctx.state.id)
+    if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.becomePreCandidate()
+    const { phase } = this
+    const diskHangs =
+      phase.role === 'candidate' && !this.answers.has(ctx.state.id) && now > phase.ownVoteDueAt
+    if (now < this.notBefore || diskHangs) return
+    if (phase.role === 'candidate') this.follower.back(ctx.state.id)
     else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
     for (const link of this.links()) if (ctx.isIdle(link)) this.ask(link)
     this.decide()
@@ -110,18 +123,19 @@ export class Election {
 
   private links(): Set<Link> {
     const { ctx } = this
-    // After a restart of all servers, the addresses in the set may be stale, ours too. So those that have
-    // called us are asked as well.
+    // After a restart of all servers, the addresses in the set may be stale, ours too. So the servers that
+    // have contacted us are asked as well.
     const addresses = [...this.set.members, ...ctx.callers.members()]
     return ctx.linksTo(addresses.filter(each => !ctx.isSelf(each)))
   }
 
   private ask(link: Link): void {
-    const { answers, epoch, ctx, set } = this
+    const { answers, ctx, phase, set } = this
     const from = ctx.self
-    const request: Request = this.isCandidate
-      ? { kind: 'fence', from, set, epoch }
-      : { kind: 'probe', from, set }
+    const request: Request =
+      phase.role === 'candidate'
+        ? { kind: 'fence', from, set, epoch: phase.epoch }
+        : { kind: 'probe', from, set }
     ctx.ask(link, request, 'election', answers)
   }
 
@@ -137,74 +151,31 @@ export class Election {
     this.follower.learn(report.set)
     if (report.set?.id !== this.set.id) return
     const earlier = this.answers.get(report.id)
-    // A member votes and reports its data, then restarts or follows another stream. Its promise still holds,
-    // but the data that we chose by may be gone, so the election begins again.
+    // A member votes and reports its data, then restarts or follows another stream. Its vote still holds, but
+    // the data that we chose by may be gone, so the election begins again.
     const changed = earlier?.report.accepted && (!report.accepted || report.replid !== earlier.report.replid)
-    const outbid = this.isCandidate && report.epoch > this.epoch
-    if (changed || outbid) this.restart()
+    const outbid = this.phase.role === 'candidate' && report.epoch > this.phase.epoch
+    if (changed || outbid) this.becomePreCandidate()
     else this.answers.set(report.id, answer)
   }
 
-  private restart(): void {
-    this.epoch = 0
-    this.donor = null
+  /** Begins again, after a random pause. */
+  private becomePreCandidate(): void {
+    this.phase = PRE_CANDIDATE
     this.answers = new Map()
     this.notBefore = this.ctx.now + this.ctx.random.below(Math.ceil(this.set.leaseMs * BACK_OFF))
   }
 
-  /** Goes on as far as possible. */
+  /** Goes on as far as the answers allow. */
   decide(): void {
     if (this.over || !governs(this.set) || this.ctx.now < this.notBefore) return
-    if (!this.isCandidate && this.mayStand()) this.requestVotes()
-    if (!this.isCandidate || !this.answers.has(this.ctx.state.id)) return
-    const promised = [...this.answers.values()].filter(({ report }) => report.accepted)
-    const voters = this.intactMembers(promised)
-    if (voters.length >= majority(this.set)) {
-      if (this.awaitsLateVotes(voters)) return
-      if (this.hasDataOf(voters.reduce(moreAdvanced)) && this.leaseIsOver(promised))
-        this.options.won(this.epoch)
-    } else if (
-      [...this.answers.values()].some(({ report }) => !report.accepted && report.epoch >= this.epoch)
-    ) {
-      this.restart()
-    } else this.obstacle = this.lackOf(voters)
+    if (this.phase.role === 'pre-candidate' && this.winsPreVote()) this.becomeCandidate()
+    if (this.phase.role === 'candidate' && this.answers.has(this.ctx.state.id)) this.countVotes(this.phase)
   }
 
-  /**
-   * A member cannot tell that its whole disk has gone back in time, but the vote of one more member makes up
-   * for that. It also spares that member a full sync, if its log is the longest.
-   */
-  private awaitsLateVotes(voters: Answer[]): boolean {
-    const { answers, ctx, set } = this
-    const mayVote = (member: Member): boolean =>
-      !answers.get(member.id)?.report.accepted && ctx.link(member).failure !== REFUSED
-    const isProven = voters.filter(({ report }) => !report.restarted).length >= majority(set)
-    if (isProven || !set.members.some(mayVote)) return false
-    this.late ??= { since: ctx.now, leases: LATE_VOTES }
-    if (this.donor === null && answers.values().some(({ report }) => report.opening))
-      this.late.leases = OPENING_LEASES
-    const left = this.late.since + this.late.leases * set.leaseMs - ctx.now
-    if (left <= 0) return false
-    this.obstacle = 'waiting a moment for the other members'
-    ctx.emit({ type: 'after', ms: left, event: { type: 'decide', round: this } })
-    return true
-  }
+  // The pre-candidate ---------------------------------------------------------------------------------------
 
-  private intactMembers(answers: Answer[]): Answer[] {
-    return answers.filter(({ report }) => report.intact && isMember(this.set, report.id))
-  }
-
-  private lackOf(voters: Answer[]): string {
-    const { set } = this
-    const reachable = mostMembers(set, id => this.answers.has(id))
-    const others = reachable ? 'are down or may have lost writes' : 'do not answer or have lost their disks'
-    return (
-      `${voters.length} of ${set.members.length} members can answer for their data, ${majority(set)} are ` +
-      `needed; the others ${others}`
-    )
-  }
-
-  private mayStand(): boolean {
+  private winsPreVote(): boolean {
     const { id } = this.ctx.state
     this.answers.set(id, this.own(false))
     const answers = [...this.answers.values()]
@@ -215,7 +186,7 @@ export class Election {
       if (leader !== null) this.ctx.emit({ type: 'follow', address: leader })
       return false
     }
-    // A former primary that was removed while it was down learns that from these answers.
+    // A former primary that was removed while it was down learns that from the set in these answers.
     if (!this.ordered && this.ctx.setting.voters !== null && !isMember(this.set, id)) {
       this.obstacle = 'it is not in the sync set'
       return false
@@ -236,8 +207,9 @@ export class Election {
   }
 
   /**
-   * Two candidates have split the votes of an epoch. Each would wait for the other for a lease time, and then
-   * they would meet again. So the one with the lower ID goes on.
+   * Whether that member leads, or backs another server. After a split vote both candidates back themselves.
+   * Each would wait a lease time for the other, and then they would split the vote again. So the one with the
+   * lower ID does not yield.
    */
   private yieldsTo(report: Report): boolean {
     const { epoch, id } = this.ctx.state
@@ -249,35 +221,86 @@ export class Election {
     return { report: this.follower.report(accepted, ''), link: null, at: this.ctx.now }
   }
 
-  private requestVotes(): void {
+  private intactMembers(answers: Answer[]): Answer[] {
+    return answers.filter(({ report }) => report.intact && isMember(this.set, report.id))
+  }
+
+  private lackOf(voters: Answer[]): string {
+    const { set } = this
+    const reachable = mostMembers(set, id => this.answers.has(id))
+    const others = reachable ? 'are down or may have lost writes' : 'do not answer or have lost their disks'
+    return (
+      `${voters.length} of ${set.members.length} members can answer for their data, ${majority(set)} are ` +
+      `needed; the others ${others}`
+    )
+  }
+
+  // The candidate -------------------------------------------------------------------------------------------
+
+  private becomeCandidate(): void {
     const { ctx } = this
-    this.epoch =
-      1 + Math.max(this.options.after, ...[...this.answers.values()].map(({ report }) => report.epoch))
+    const epoch = 1 + Math.max(this.options.after, ...this.answers.values().map(({ report }) => report.epoch))
+    const ownVoteDueAt = ctx.now + OWN_VOTE_LEASES * this.set.leaseMs
+    this.phase = { role: 'candidate', epoch, ownVoteDueAt, late: null, donor: null }
     this.answers = new Map()
-    this.late = null
-    ctx.log('notice', `standing for election in epoch ${this.epoch}.`)
-    // The others save their promises while we save ours.
+    ctx.log('notice', `standing for election in epoch ${epoch}.`)
+    // The others save their votes while we save ours.
     for (const link of this.links()) this.ask(link)
-    this.follower.promise(this.epoch, ctx.state.id)
+    this.follower.promise(epoch, ctx.state.id)
     this.obstacle = 'saving its own vote'
-    this.promiseDueAt = ctx.now + PROMISE_LEASES * this.set.leaseMs
     ctx.whenSaved({ type: 'voted', round: this.answers })
   }
 
-  /** Saving our own promise has ended. Nothing is decided before. */
+  /** Saving our own vote has ended. No votes are counted before. */
   voted(round: object): void {
     if (round !== this.answers) return
-    if (this.ctx.failure !== null) return this.restart()
+    if (this.ctx.failure !== null) return this.becomePreCandidate()
     this.answers.set(this.ctx.state.id, this.own(true))
     this.decide()
   }
 
-  private hasDataOf(best: Answer): boolean {
+  private countVotes(candidate: Candidate): void {
+    const answers = [...this.answers.values()]
+    const promised = answers.filter(({ report }) => report.accepted)
+    const voters = this.intactMembers(promised)
+    if (voters.length >= majority(this.set)) {
+      if (this.awaitsLateVotes(candidate, voters)) return
+      if (this.hasDataOf(candidate, voters.reduce(moreAdvanced)) && this.leaseIsOver(promised))
+        this.options.won(candidate.epoch)
+    } else if (answers.some(({ report }) => !report.accepted && report.epoch >= candidate.epoch)) {
+      this.becomePreCandidate()
+    } else this.obstacle = this.lackOf(voters)
+  }
+
+  /**
+   * A member's whole directory is put back from a snapshot. It restarts, believes that it is intact, and
+   * votes without writes that it has confirmed. The vote of one more member brings those writes. So a
+   * majority that needs a restarted member waits a moment for the others. That also spares a late member a
+   * full sync, if its log is the longest.
+   */
+  private awaitsLateVotes(candidate: Candidate, voters: Answer[]): boolean {
+    const { answers, ctx, set } = this
+    const mayVote = (member: Member): boolean =>
+      !answers.get(member.id)?.report.accepted && ctx.link(member).failure !== REFUSED
+    const isProven = voters.filter(({ report }) => !report.restarted).length >= majority(set)
+    if (isProven || !set.members.some(mayVote)) return false
+    candidate.late ??= { since: ctx.now, leases: LATE_VOTES }
+    const { donor, late } = candidate
+    if (donor === null && answers.values().some(({ report }) => report.opening)) late.leases = OPENING_LEASES
+    const left = late.since + late.leases * set.leaseMs - ctx.now
+    if (left <= 0) return false
+    this.obstacle = 'waiting a moment for the other members'
+    ctx.emit({ type: 'after', ms: left, event: { type: 'decide', round: this } })
+    return true
+  }
+
+  /** Whether our log has all that the most advanced voter has. If not, that voter becomes our donor. */
+  private hasDataOf(candidate: Candidate, best: Answer): boolean {
     const { ctx } = this
     const own = this.answers.get(ctx.state.id)!
-    const source = this.donor ?? (own.report.intact ? own : null)
+    const source = candidate.donor ?? (own.report.intact ? own : null)
     if (source === null || moreAdvanced(source, best) !== source) {
-      this.donor = best
+      candidate.donor = best
       this.follower.noteEpochs(best.report.milestones ?? [])
       this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
       ctx.log('notice', `${this.obstacle}, which has more than this server.`)
@@ -289,6 +312,7 @@ export class Election {
     return facts.isKnown && facts.replid === replid && facts.complete >= offset
   }
 
+  /** Until its lease ends, the old leader answers reads, and those would miss the writes that we confirm. */
   private leaseIsOver(promised: Answer[]): boolean {
     const ends = promised.map(({ report, at }) => (this.hasStopped(report) ? 0 : at + report.leaseLeftMs))
     const left = Math.max(...ends) - this.ctx.now

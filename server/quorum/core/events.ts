@@ -9,7 +9,9 @@ import type { Member, SyncSet } from '../sync-set.ts'
 import type { Level, MemberState } from './member-state.ts'
 import type { SiteState } from './site-state.ts'
 
-/** With INFO's names; docs/guarantees.md explains them. */
+/**
+ * INFO's `quorum_state`; docs/guarantees.md explains each. For the roles in an election, see leadership.ts.
+ */
 export type QuorumState =
   | 'off'
   | 'pending'
@@ -29,7 +31,7 @@ export interface Link {
 }
 
 /** A server, as the leader sees it. */
-export interface Standing {
+export interface MemberProgress {
   /** With its current address. */
   readonly member: Member
   /** It answers, and has the committed writes. */
@@ -44,12 +46,12 @@ export interface Ask {
   readonly link: Link
   readonly request: Request
   readonly purpose: 'lease' | 'election' | 'join' | 'chain' | 'survey' | 'news' | 'handover'
-  /** Stands for the attempt that has asked, so that a later one ignores the answer. */
+  /** Identifies the election or the leader that has asked, so that a later one ignores the answer. */
   readonly round: object | null
   readonly sentAt: number
 }
 
-/** A request of another member. `seen` is the host that it came from. */
+/** A request of another member. `seen` is the host that its connection came from. */
 export interface Asked {
   readonly request: Request
   readonly connection: number
@@ -76,7 +78,10 @@ export interface Started {
   readonly isWhole: boolean
 }
 
-/** Saves the state of the site. With it the server may leave its set, or take one that nobody has led. */
+/**
+ * Saves the state of this server's site (server/site). In the same save, the server of a site that becomes
+ * passive `leaves` its set, and one of a site that becomes active gets its first set as `entry`.
+ */
 export interface SiteChange {
   readonly type: 'site'
   readonly site: SiteState | undefined
@@ -85,7 +90,7 @@ export interface SiteChange {
   readonly entry?: { readonly set: SyncSet; readonly hasData: boolean; readonly isWhole: boolean } | undefined
 }
 
-/** The rest of a decision, which has waited for its actions, a save or a time. */
+/** The second half of a decision, which has waited for actions, a save or a timer. */
 export type Sequel =
   | { type: 'campaign' | 'voted' | 'decide' | 'announce' | 'reconfigure'; round: object }
   | { type: 'spread'; round: object; set: SyncSet }
@@ -98,7 +103,7 @@ export type Event =
   /** The files are loaded; `lacksWritten` if a loss of power has taken their end. */
   | { readonly type: 'opening'; readonly lacksWritten: boolean }
   | Confirmation
-  /** The state file is read; the process ends with complete files; a save has ended. */
+  /** `loaded`: the state file is read. `closed`: the process ends with complete files. */
   | { type: 'loaded'; state: MemberState }
   | { type: 'closed' }
   | { type: 'saved'; failure: string | null }
@@ -109,12 +114,16 @@ export type Event =
   | { type: 'request'; asked: Asked; isDiskWaiting?: boolean }
   | { type: 'receipt'; ask: Ask; receipt: Receipt | null; failure: string | null }
   | { type: 'report'; ask: Ask; report: Report | null; failure: string | null }
-  /** A working link is lost, or one unused; a connection to us has ended, by its other end if `hungUp`. */
+  /** A link to a member has failed, or has not been used for long. */
   | { type: 'linkLost' | 'linkUnused'; address: Address }
+  /** A member's connection to us has ended; `hungUp` if the other end has closed it. */
   | { type: 'disconnected'; connection: number; hungUp: boolean }
-  /** Our role or primary has changed; a full sync replaces the data; a stream of no epoch is offered. */
+  /**
+   * `roleChanged`: our role or our primary has changed. `dataReplaced`: a full sync replaces the data.
+   * `foreignStream`: our primary offers a stream that belongs to no epoch.
+   */
   | { type: 'roleChanged' | 'dataReplaced' | 'foreignStream' }
-  /** The outcome of `promote`, which must be the next event from outside. */
+  /** The answer to `promote`. No event from outside may come between the two. */
   | { type: 'promoted'; shard: ShardRecord | undefined }
   /** A command may take long, so all members should know the commit offset. */
   | { type: 'stalling' }
@@ -122,36 +131,40 @@ export type Event =
   | { type: 'busy'; id: string }
   | { type: 'directive'; mode: QuorumMode }
   | { type: 'deployment'; record: DeploymentRecord }
-  /** Founds a sync set of these members; tells of one that may have been founded with us. */
+  /** Founds a sync set of these members, as the generation after `last`. */
   | { type: 'found'; last: SyncSet | null; members: readonly Member[]; shard: ShardRecord | undefined }
+  /** A server of our deployment has a set that may list us as a founder. See `Follower.bind`. */
   | { type: 'bind'; set: SyncSet; hasData: boolean }
-  /** Goes on with our data; a set that disputes the deployment with ours ends too. */
+  /** QUORUM ACCEPT-LOSS. The new generation also replaces `rival` (../automatic/rivals.ts). */
   | { type: 'acceptLoss'; rival: SyncSet | null }
   | { type: 'stand'; ordered: boolean }
   | { type: 'transferLeadership'; successor: Address }
   /** The state file is removed, and this server has a new ID. */
   | { type: 'left'; id: string }
-  /** From the cluster: a new record of the shard, and a node that may be a member. */
+  /** From the cluster: the slots of our shard have changed. */
   | { type: 'record'; shard: ShardRecord }
+  /** From the cluster: a node of our shard, which may be a member with a new address. */
   | { type: 'introduced'; member: Member }
 
 export type Action =
   | Ask
   | { type: 'answer'; connection: number; answer: Receipt | Report }
-  /** Ends with `saved`, at any later time. There is one at a time. */
+  /** The shell answers with `saved`, at any later time. Only one save runs at a time. */
   | { type: 'save'; state: MemberState }
-  /** Feeds the event: before any from outside, or in `ms`. */
+  /** Feeds the event back: `next` before any event from outside, and `after` in `ms`. */
   | { type: 'next'; event: Sequel }
   | { type: 'after'; ms: number; event: Sequel }
   | { type: 'log'; level: 'notice' | 'warning'; text: string }
   /** The set, the state or the lease may have changed. */
   | { type: 'changed'; state: QuorumState; set: SyncSet | null }
   | { type: 'setDirective'; mode: QuorumMode }
-  /** Whether the configuration names our primary. */
+  /** Puts our primary into the directive `replicaof`, or clears that. */
   | { type: 'setReplicaof'; listed: boolean }
   | { type: 'follow'; address: Address }
   | { type: 'cutStream' }
-  /** The loaded data counts; it continues the stream `replid` unless that is null. */
+  /**
+   * The loaded data is trusted, and others may copy it. It continues the stream `replid` unless that is null.
+   */
   | { type: 'vouch'; replid: string | null }
   /** Makes this server a primary with a replication ID that no epoch has had. */
   | { type: 'promote'; set: SyncSet }
@@ -160,7 +173,10 @@ export type Action =
   /** Logs an entry that changes no key, and that every read waits for. */
   | { type: 'appendEntry' }
   | { type: 'commit' | 'retain'; offset: number }
-  /** Takes the leader's offsets, if our data is of its stream. */
+  /** Takes the commit offset and the others from a heartbeat, if our log is that leader's stream. */
   | { type: 'takeOffsets'; beat: Heartbeat }
-  /** See `Commit`. */
+  /**
+   * For the replies that wait (`Commit`): restart their timeout, close their connections, or forget all
+   * offsets.
+   */
   | { type: 'progressed' | 'giveUp' | 'forget' }

@@ -1,6 +1,6 @@
 /**
- * All that the core knows of its server. It is plain data, which comes with each event, and so shows an
- * action only in a later step.
+ * All that the core knows of its server. It is plain data that comes with each event, so the effect of an
+ * action is visible only in a later step.
  */
 import type { Branch } from '../../log/ancestry.ts'
 import type { Address } from '../../peers/address.ts'
@@ -38,7 +38,7 @@ interface Feed {
   readonly address: Address | null
 }
 
-/** What changes rarely. The events of a write come with the last one. */
+/** What changes rarely. It is not collected anew for the events of each write. */
 export interface Setting {
   /** The host is '' unless this server announces one. */
   readonly ownAddress: Address
@@ -49,12 +49,12 @@ export interface Setting {
   readonly isCopying: boolean
   /** Our disk refuses writes, so we could take no stream. */
   readonly waitsForDisk: boolean
-  /** See `SiteRules`. */
+  /** Why the state of the two sites forbids this server to lead, or null. */
   readonly objection: string | null
   readonly feeds: readonly Feed[]
-  /** Those of the deployment's record. Without one, every replica votes until it is silent for long. */
+  /** The voters in the deployment's record. Null without a record: then every replica may become a member. */
   readonly voters: readonly Member[] | null
-  /** Their number, or else `quorum-min-servers`. */
+  /** The number of voters, or else `quorum-min-servers`. */
   readonly minServers: number
   /** `replica-announced`, `quorum-lease` and `quorum-timeout`. */
   readonly isAnnounced: boolean

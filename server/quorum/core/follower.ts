@@ -1,6 +1,10 @@
 /**
- * This server as others ask it: it makes promises to candidates, grants the lease to a leader, and takes only
- * the stream of the epoch that it has promised.
+ * The answers of a member to the others: it votes for candidates, accepts the heartbeats of a leader, and
+ * takes only the stream of the epoch that it has promised.
+ *
+ * A member *backs* the leader or candidate that it has last heard from, for one lease time. It tells
+ * pre-candidates so, which keeps them from disturbing that server. Accepting a heartbeat also *grants the
+ * lease*: the member promises to tell any candidate how much of that time is left.
  */
 
 import type { QuorumMode } from '../../config/settings.ts'
@@ -19,7 +23,9 @@ export class Follower {
   private backed = { id: '', until: 0 }
   /** Who has our promise for the current epoch; '' if we do not remember. */
   private promisedTo = ''
-  /** The ID of the set that we have left, until the next REPLICAOF. */
+  /**
+   * The ID of the set that we have left by QUORUM LEAVE. We do not join it again before the next REPLICAOF.
+   */
   left = ''
   /** See `Report.opening`. */
   isOpening = false
@@ -27,7 +33,7 @@ export class Follower {
   private lease = { holder: '', until: 0, connection: -1, hungUp: false }
   private readonly ctx: Context
   private readonly durability: Durability
-  /** Another server has our promise, or leads: we must neither lead nor stand. */
+  /** Called when we vote for another server, or follow one. We must then neither lead nor stand. */
   private readonly superseded: () => void
 
   constructor(ctx: Context, durability: Durability, superseded: () => void) {
@@ -55,7 +61,7 @@ export class Follower {
     return this.backs === '' ? null : (this.term?.leader ?? null)
   }
 
-  /** The link has a new target. If it is not the leader, the next heartbeat corrects that. */
+  /** REPLICAOF has given us a new primary. If that is not the leader, the next heartbeat corrects it. */
   pointedAt(address: Address): void {
     this.left = ''
     if (this.term !== null && !sameAddress(this.term.leader, address)) this.term = null
@@ -79,9 +85,10 @@ export class Follower {
   }
 
   /**
-   * We copy a leader's data, and before its first heartbeat most members lose theirs. An operator who accepts
-   * the loss chooses by set and data epoch, and would overwrite the last copy. So we take both from a member
-   * that has lost the stream which we have, or its leader. That does not make us count in elections.
+   * A new replica copies the leader's data. Before it gets a heartbeat, most members lose their data. It now
+   * has the only copy, but neither a set nor a data epoch, so an operator who accepts the loss would choose
+   * another server and overwrite that copy. So it takes both from a member whose last stream is the one that
+   * it has. It does not become intact by that.
    */
   recognizeData({ leading, lostTerm, set }: Report): void {
     const { ctx, durability } = this
@@ -90,7 +97,10 @@ export class Follower {
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
-  /** We are a founder of that set, and hear of it for the first time. */
+  /**
+   * Joins a set that was founded from the deployment's record with us as a member (../bootstrap.ts). We take
+   * it from any server of the deployment, so the set survives if its first leader dies at once.
+   */
   bind(set: SyncSet, hasData: boolean): void {
     const { id, set: ours } = this.ctx.state
     const isNew = set.generation > (ours?.generation ?? 0) && !governs(ours)
@@ -99,24 +109,32 @@ export class Follower {
     this.adopt(set, set.epoch, [], hasData)
   }
 
-  /** Makes this our set. Promises and data of another one mean nothing in it. */
+  /**
+   * Makes this our set. If it is another set, and not just a later version, our votes and data epoch begin
+   * anew.
+   * @param epoch one that we promise at the same time
+   * @param heard where the epochs of the leader's log begin
+   */
   adopt(set: SyncSet, epoch = 0, heard: readonly EpochStart[] = [], isFounder = false): void {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
     if (!same || set.mode === 'no') this.release()
     if (!same) ctx.emit({ type: 'forget' })
-    // A later leader has dissolved the set, and may not have what we could not commit.
+    // We were the primary, and a later leader has switched quorum writes off. It may lack our uncommitted
+    // writes, so their replies must never leave.
     else if (set.mode === 'no' && !ctx.facts.isReplica) ctx.emit({ type: 'giveUp' })
     if (same && before.founding && governs(set) && this.durability.hasStrayed) this.durability.leaveStream()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
-    // Our own directive may be part of a rolling change, unless we have missed a later switch.
+    // The set's mode becomes our `quorum-writes` only when it changes. Otherwise a heartbeat would undo the
+    // value that an operator has just set here, as the first step of a rolling change.
     const isUnchanged = same && set.mode !== 'no' && mode(before) === mode(set)
     const directive = isUnchanged ? ctx.state.directive : mode(set)!
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
     const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
     const earlierData = same ? this.durability.tableWith(heard) : heard
-    // A founder has confirmed nothing yet, so it counts at once, and the set outlives its first leader.
+    // A founder has confirmed nothing yet, so it is intact at once. The founders can then elect another
+    // leader if the first dies before they have caught up.
     const first = isFounder ? { ...BLANK, intact: true, level: this.durability.wanted(set) } : BLANK
     if (isFounder) ctx.emit({ type: 'vouch', replid: null })
     ctx.save({ ...(same ? {} : first), set, directive, epoch: promised, earlierData })
@@ -133,7 +151,10 @@ export class Follower {
 
   // Elections -----------------------------------------------------------------------------------------------
 
-  /** Returns whether we have promised; the vote counts when that is saved and `hasVotedFor` agrees. */
+  /**
+   * Returns whether we vote for that candidate. The vote is sent when it is saved, if `hasVotedFor` still
+   * holds.
+   */
   vote({ from, set, epoch }: RequestVote): boolean {
     const { ctx } = this
     if (!governs(ctx.state.set) || set.id !== ctx.state.set.id) return false
@@ -176,7 +197,7 @@ export class Follower {
 
   // The leader ----------------------------------------------------------------------------------------------
 
-  /** Returns whether we follow its sender. */
+  /** Takes a heartbeat, and returns whether we accept its sender as our leader. */
   heartbeat(beat: Heartbeat): boolean {
     const { ctx } = this
     const { from, set } = beat
@@ -199,21 +220,30 @@ export class Follower {
     return true
   }
 
-  /** We are about to take a log with these epochs. A failover would wait for a needless save. */
+  /**
+   * Saves where the epochs of a log begin, before we replicate that log. The save is left out if it would add
+   * only the epoch `except`, because a failover would wait for it.
+   */
   noteEpochs(heard: readonly EpochStart[], except = 0): void {
     const { dataEpoch, intact } = this.ctx.state
     if (!intact || heard.some(({ epoch }) => epoch > dataEpoch && epoch !== except))
       this.ctx.save({ earlierData: this.durability.tableWith(heard) })
   }
 
-  /** That server is busy. Returns whether it is our leader, which we then go on backing, without a lease. */
+  /**
+   * That server has signalled that it runs a long command. If it is our leader, we go on backing it without
+   * heartbeats, and return true. Its lease is not extended.
+   */
   waitsFor(id: string): boolean {
     if (this.term === null || id !== this.backed.id) return false
     this.back(id)
     return true
   }
 
-  /** The heartbeat's set is saved. A candidate that got our promise meanwhile must hear of every lease. */
+  /**
+   * Called when the heartbeat's set is saved. If we have voted meanwhile, we grant nothing: the candidate has
+   * our report already, and would not wait for this lease.
+   */
   grantLease({ from, set }: Heartbeat, connection: number): boolean {
     if (!this.isIn(set, set.epoch)) return false
     const until = Math.max(this.lease.until, this.ctx.now + set.leaseMs)
@@ -236,14 +266,16 @@ export class Follower {
     return this.isOfSite(set) && (this.ctx.adapter?.admits(set) ?? true)
   }
 
-  /** Members that have missed a switch of sites still call with the set from before it. */
+  /** After the sites have changed their roles, members that have missed it still send the set from before. */
   private isOfSite({ mode, origin }: SyncSet): boolean {
     const { site } = this.ctx.state
-    // One of two sites has a set, so a server has to hear of the detach first.
+    // A site is detached and switches quorum writes off. We accept the end of the set only after we have
+    // heard of the detach, because a paired site must have one.
     if (mode === 'no' && isPaired(site)) return false
     return !isPaired(site) || (!isPassive(site) && origin === (site.bid ?? site).record.charter.origin)
   }
 
+  /** A replica with `replica-announced no` stays outside of any set. */
   mayJoin(set: SyncSet | null): boolean {
     return set?.id !== this.left && this.ctx.setting.isAnnounced
   }
@@ -257,12 +289,15 @@ export class Follower {
     this.promisedTo = ''
     ctx.log('notice', `following ${nameOf(from)}, the leader of epoch ${set.epoch}.`)
     if (set.shard !== undefined && !ctx.facts.isReplica) ctx.emit({ type: 'deposed', shard: set.shard })
-    // The change of the role is an event of its own.
+    // `follow` causes the event `roleChanged`, which updates the state.
     if (ctx.setting.isLinkUp && ctx.facts.replid === replid) ctx.changed()
     else ctx.emit({ type: 'follow', address: from })
   }
 
-  /** Whether the link leads elsewhere and is down. One that works may use another name of the leader. */
+  /**
+   * Whether our link is down and points to another address. One that is up may use another name of the
+   * leader.
+   */
   private strays(leader: Address): boolean {
     const { facts } = this.ctx
     return !facts.setting.isLinkUp && !sameAddress(facts.setting.primary, leader)
@@ -289,7 +324,7 @@ export class Follower {
     }
   }
 
-  /** As a server that does not lead. */
+  /** Our answer to anything but a heartbeat. `reportOf` in step.ts adds what a leader says. */
   report(accepted: boolean, seen: string): Report {
     const { ctx, durability } = this
     const { holder, until, hungUp } = this.lease

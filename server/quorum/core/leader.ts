@@ -34,7 +34,7 @@ export class Leader {
   /** Monotonic ms. */
   leaseUntil = 0
   hadLease = false
-  /** Whether the set is ratified, and every later leader will know that. Until then it serves no client. */
+  /** Whether the founding is complete, and a majority has saved that. Until then we serve no client. */
   isRatified: boolean
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
@@ -42,7 +42,10 @@ export class Leader {
   private readonly ctx: Context
   private readonly durability: Durability
   private readonly reconfiguration: Reconfiguration
-  /** A member has promised a later epoch to a candidate that is no longer at work. */
+  /**
+   * Called when a member has voted in a later epoch for a candidate that has given up. That member will never
+   * accept our heartbeats, so we must be elected again, in a still later epoch.
+   */
   private readonly outdated: (epoch: number) => void
   private readonly since: number
   private over = false
@@ -55,11 +58,13 @@ export class Leader {
   private toldAll = -1
   /** See `Heartbeat.needed`. */
   private needed = -1
-  /** Versions with a new record that no majority has saved yet, and the end of the log before each. */
+  /**
+   * In a cluster: versions with new slots that no majority has saved yet, and the end of the log before each.
+   */
   private readonly unsaved: { readonly version: number; readonly offset: number }[] = []
-  /** The offset after the entry that goes with the last record. */
+  /** The offset after our first entry or, in a cluster, after the one for the last change of slots. */
   private recordedAt: number
-  /** Of the earlier epochs in our log. */
+  /** Where the earlier epochs in our log begin. */
   private readonly epochHistory: readonly EpochStart[]
 
   /** The state has the set with the new epoch. The replication ID must be one that no epoch has used. */
@@ -80,6 +85,7 @@ export class Leader {
     this.term = { epoch: this.set.epoch, replid: ctx.facts.replid, from: this.recordedAt }
   }
 
+  /** Sends the first heartbeats. Until then no member knows that we lead. */
   announce(): void {
     this.isAnnounced = true
     this.sendHeartbeats(true)
@@ -135,7 +141,7 @@ export class Leader {
     ctx.emit({ type: 'retain', offset: this.needed })
   }
 
-  /** `anyway`: also where an earlier one is unanswered. */
+  /** With `anyway`, also to members that have not answered the last one. */
   private sendHeartbeats(anyway: boolean): void {
     const { ctx } = this
     const newcomers = ctx.setting.voters?.filter(({ id }) => !isMember(this.set, id)) ?? []
@@ -144,6 +150,7 @@ export class Leader {
       if (anyway || ctx.isIdle(link)) this.beat(link)
   }
 
+  /** A server has asked to join, and gets a heartbeat at once. */
   invite(address: Address): void {
     const link = this.ctx.link(address)
     if (this.isAnnounced && this.ctx.isIdle(link)) this.beat(link)
@@ -208,7 +215,10 @@ export class Leader {
     this.reconfigure()
   }
 
-  /** That server is busy, and so not gone. Returns whether it completes a majority that is not. */
+  /**
+   * That server has signalled that it runs a long command, so it does not count as gone. Returns whether a
+   * majority is alive with it.
+   */
   waitsFor(id: string): boolean {
     const { ctx, set } = this
     if (!isMember(set, id)) return false
@@ -242,6 +252,9 @@ export class Leader {
     this.renew()
   }
 
+  /**
+   * The lease lasts for as long as the grants of a majority do. Our own counts while we can save our state.
+   */
   private renew(): void {
     const { failure, state } = this.ctx
     const own = failure === null && this.isAnnounced && !this.set.founding ? Number.POSITIVE_INFINITY : 0
@@ -255,7 +268,7 @@ export class Leader {
 
   // Committing ----------------------------------------------------------------------------------------------
 
-  /** An offset that we have not logged cannot be of our stream, and confirms nothing. */
+  /** A member's REPLCONF ACK. An offset beyond our log cannot be of our stream, and is ignored. */
   confirmed({ id, feed, epoch, offset, level, waiting }: Confirmation): void {
     if (epoch !== this.term.epoch || !(offset >= 0 && offset <= this.ctx.facts.end)) return
     const contact = this.contact(id)
@@ -284,7 +297,10 @@ export class Leader {
     return this.committed >= 0 && this.furthest <= this.committed && this.set.members.length > 1
   }
 
-  /** After progress of a member, or of our own file. */
+  /**
+   * Moves the commit offset to the greatest that a majority has confirmed, once that includes our first
+   * entry.
+   */
   advance(): void {
     const { unsaved } = this
     while (unsaved.length > 0 && this.isSaved(unsaved[0]!.version)) unsaved.shift()
@@ -298,12 +314,17 @@ export class Leader {
     if (this.reconfiguration.awaits(offset)) this.reconfigureSoon()
   }
 
-  /** Whether the commit offset has advanced since `tellAll`. Requests ask this, so that few take a step. */
+  /**
+   * Whether the commit offset has advanced since `tellAll`. Requests check this first, which spares most a
+   * step.
+   */
   get hasNews(): boolean {
     return this.commitOffset > this.toldAll
   }
 
-  /** Also to members that have no reply waiting for it. */
+  /**
+   * Tells all members the commit offset. Usually only those get it at once that have a reply waiting for it.
+   */
   tellAll(): void {
     const offset = this.commitOffset
     this.toldAll = offset
@@ -311,7 +332,7 @@ export class Leader {
       if (link !== null && told < offset) this.beat(link, true)
   }
 
-  /** At each tick, before the deadlines of requests. */
+  /** Restarts the timeout of requests if a majority is getting closer to the next commit. */
   watchProgress(): void {
     const { ctx } = this
     const advances = this.progress.look(this.set, ctx.facts.commit.target, id => {
@@ -329,9 +350,9 @@ export class Leader {
   // The set -------------------------------------------------------------------------------------------------
 
   /**
-   * Changes the record of the shard. Suppose that we take a slot, confirm a write to it, and die before a
-   * majority has saved the new record: our successor would have the key and not claim its slot. So nothing
-   * that is logged from now on is committed before a majority has saved the record.
+   * In a cluster: puts the shard's new slots into the set. Suppose that we take a slot, confirm a write to
+   * it, and die before a majority has saved that version: our successor would have the key and not claim its
+   * slot. So nothing that is logged from now on is committed before a majority has saved the version.
    */
   record(shard: ShardRecord): void {
     const latest = this.ctx.state.set!
@@ -341,7 +362,9 @@ export class Leader {
     this.propose({ ...latest, shard, version })
   }
 
-  /** Whether every later leader will have our record, or a later one. */
+  /**
+   * Whether our first entry and our last change of slots are committed, so that every later leader has them.
+   */
   get isRecorded(): boolean {
     return this.commitOffset >= this.recordedAt
   }
@@ -381,7 +404,7 @@ export class Leader {
     const next = { ...this.set, ...changes, version: this.set.version + 1 }
     const set = ctx.adapter?.amend(next) ?? next
     this.propose(set)
-    // From here on, a change of roles needs an election.
+    // The founding has ended, and from now on a change of roles needs an election.
     if (this.set.founding && governs(set)) ctx.changed()
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
@@ -394,6 +417,7 @@ export class Leader {
     this.ctx.whenSaved({ type: 'spread', round: this, set })
   }
 
+  /** We have saved a new version of the set. It takes effect, and the members get it with a heartbeat. */
   spread(set: SyncSet): void {
     this.set = set
     this.sendHeartbeats(true)

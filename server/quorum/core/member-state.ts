@@ -21,16 +21,22 @@ import { siteState } from './site-state.ts'
 export const Level = { memory: 0, written: 1, synced: 2 } as const
 export type Level = (typeof Level)[keyof typeof Level]
 
-/** One leader's time: its epoch, and its stream. */
+/** The term of one leader: its epoch, and the replication ID of its stream. */
 export const term = record({
   epoch: count,
   replid: id,
-  /** The data counts from this offset on: the epoch's first entry, or all that we may have confirmed. */
+  /**
+   * A member confirms nothing before it has the stream up to here. That is the epoch's first entry or, for a
+   * member that may have lost writes, all that the leader had logged when they met.
+   */
   from: count,
 })
 export interface Term extends Infer<typeof term> {}
 
-/** An epoch's first entry. 0.3 has noted a later offset for a member that joined late, and no ID. */
+/**
+ * Where an epoch's first entry ends. Release 0.3 noted no ID, and a later offset on a member that joined
+ * late.
+ */
 export const epochStart = record({
   epoch: count,
   offset: count,
@@ -42,27 +48,34 @@ export const memberState = record({
   format: oneOf([1]),
   id,
   set: orNull(syncSet),
-  /** A copy of the record, which names this server by its ID. */
+  /** A copy of the deployment's record of members. It is saved here because it lists this server by `id`. */
   deployment: optional(deploymentRecord),
   site: optional(siteState),
   /** An earlier set of the same deployment, which stops ours until an operator decides (`Rivals`). */
   rival: optional(syncSet),
-  /** The latest epoch that it has promised. */
+  /** The latest epoch that it has voted in or heard of. It accepts no leader of an earlier one. */
   epoch: count,
-  /** The latest epoch whose first entry its data has, its replication ID, and an offset that it had. */
+  /**
+   * The latest epoch whose first entry is in its log, that epoch's replication ID, and an offset that the log
+   * had reached by then. Elections compare data by this epoch first, and then by the length of the log.
+   */
   dataEpoch: count,
   replid: id,
   dataOffset: count,
   /** Where the epochs that it has heard of begin, oldest first: after a crash the data may end in any. */
   earlierData: optional(listOf(epochStart)),
-  /** It has everything that it ever confirmed. */
+  /** It still has every write that it has ever confirmed. Only intact members count in an election. */
   intact: flag,
-  /** All of that has at least this level. */
+  /** Each of those writes is stored at least at this level. */
   level: oneOf(Object.values(Level)),
+  /** The system's boot ID when the process started. Another one at the next start means a loss of power. */
   bootId: word,
   /** The offset of the data at an orderly shutdown, or -1. */
   closedAt: count,
-  /** The value of `quorum-writes`, and what the configuration had at the start: an edit there counts. */
+  /**
+   * The value of `quorum-writes` that is in force, and the one that the configuration file had at the last
+   * start. If the file has another at the next start, somebody has edited it, and that value wins.
+   */
   directive: oneOf(QUORUM_MODES),
   configured: oneOf(QUORUM_MODES),
 })

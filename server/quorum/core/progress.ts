@@ -3,6 +3,7 @@ import { mostMembers, type SyncSet } from '../sync-set.ts'
 import type { Link } from './events.ts'
 import { Level } from './member-state.ts'
 
+/** What the leader knows of one other server, by its member ID. Raft's implementations call this Progress. */
 export class Contact {
   /** The link on which it last accepted a heartbeat, and when. */
   link: Link | null = null
@@ -11,9 +12,9 @@ export class Contact {
   grantedUntil = 0
   /** The version of the set that it has saved; 0 for none of this epoch. */
   version = 0
-  /** See `Durability`; as of the receipt for that version. */
+  /** What its receipt for that version said; see `Durability.lacksSync`. */
   lacksSync = false
-  /** That version is past the founding, so it joins no other set. */
+  /** It has saved a version from after the founding, so it will join no other set, and its grants count. */
   isBound = false
   /** The offset that it has confirmed, at which level, and on which connection. */
   feed = -1
@@ -22,7 +23,7 @@ export class Contact {
   /** It has replies that wait for the commit offset; and the offset that it was last told. */
   waiting = false
   told = -1
-  /** A new server answers at its address. */
+  /** A server with another ID accepts our heartbeats at its address, so it can be removed at once. */
   displaced = false
   /** Another ID answers at its address, even if only to refuse: it has left the set, or lost its state. */
   hasLeft = false

@@ -1,10 +1,10 @@
-/** Which change of the sync set is due next: of its mode or its members. */
+/** On the leader: decides which change of the sync set is due next, of its mode or its members. */
 
 import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
 import { isMember, MEMBERS_MAX, type Member, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { Standing } from './events.ts'
+import type { MemberProgress } from './events.ts'
 import type { Term } from './member-state.ts'
 import type { Contact } from './progress.ts'
 
@@ -48,6 +48,8 @@ export class Reconfiguration {
     const stage = ctx.adapter?.nextStage(statuses) ?? null
     if (stage !== null) return stage
     if (!leader.hasLease || !ctx.setting.isShardSettled || this.owesMode(mode)) return null
+    // Switching the mode off takes two versions. Once a majority has saved `ending`, no election can revive
+    // the set.
     if (set.ending) return leader.isSaved() ? { mode: 'no' } : null
     if (mode === 'no') return { ending: true }
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
@@ -91,8 +93,11 @@ export class Reconfiguration {
     return offset >= leader.term.from && leader.isSaved() && mostMembers(leader.set, hasAll)
   }
 
-  /** Only voters join, and all others leave, but not while the set needs them for its majority. */
-  private byRecord(statuses: Standing[]): Standing[] {
+  /**
+   * Applies the deployment's record: only its voters may join the set, and other members count as gone. One
+   * stays for as long as the set would have no working majority without it.
+   */
+  private byRecord(statuses: MemberProgress[]): MemberProgress[] {
     const {
       ctx,
       leader: { set },
@@ -107,7 +112,7 @@ export class Reconfiguration {
     })
   }
 
-  private statuses(): Standing[] {
+  private statuses(): MemberProgress[] {
     const { ctx, leader } = this
     const { set } = leader
     const me = ctx.self
@@ -141,7 +146,7 @@ export class Reconfiguration {
  * One exception: a member that has lost its state leaves before its server joins again, if the majority stays
  * the same. Otherwise that server would be two of four members, and its next fault would stop the set.
  */
-function nextMembers(set: SyncSet, statuses: Standing[], least: number): Member[] | null {
+function nextMembers(set: SyncSet, statuses: MemberProgress[], least: number): Member[] | null {
   const { members } = set
   const newcomer = statuses.find(status => status.caughtUp && !isMember(set, status.member.id))
   const former = statuses.find(

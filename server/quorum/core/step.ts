@@ -1,6 +1,23 @@
 /**
- * The protocol as a function: takes an event and facts, returns actions, and changes the core in place
- * (docs/internals/quorum.md).
+ * The protocol as a function: `step` takes an event and facts about the server, changes the core in place,
+ * and returns actions for the shell. docs/internals/quorum.md lists the rules.
+ *
+ * A failover, with the files that take each step:
+ *
+ * 1. The leader dies. Its heartbeats stop, and after a lease time the members no longer back it
+ *    (follower.ts).
+ * 2. A sentinel sends REPLICAOF NO ONE to a replica, which only makes that stand for election
+ *    (leadership.ts).
+ * 3. It asks the members in a PreVote, gets the votes of a majority for a new epoch, and copies the data of
+ *    the most advanced voter. Then it waits for the end of the old leader's lease (election.ts).
+ * 4. The shell makes it a primary with a new replication ID. It logs a first entry and sends heartbeats. It
+ *    serves once a majority has granted it the lease (leader.ts).
+ * 5. Each member that accepts a heartbeat replicates from the new leader. It confirms writes once it has the
+ *    first entry and has saved that fact (follower.ts, durability.ts).
+ * 6. When a majority has confirmed the first entry, all inherited writes are committed with it (leader.ts).
+ *
+ * A set is founded without an election. ../bootstrap.ts founds it from the deployment's list of voters,
+ * ../automatic without such a list, and `Leadership.acceptLoss` after a majority has lost its data.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -26,19 +43,19 @@ export class Core {
   readonly leadership: Leadership
   readonly discovery: Discovery
   state: QuorumState = 'off'
-  /** Until when a busy member explains that nothing advances. */
+  /** Until then, a member that runs a long command explains why nothing is committed; monotonic ms. */
   busyUntil = 0
 
   constructor(facts: Facts, state: MemberState, random: Context['random']) {
     const ctx = new Context(facts, state, random, () => this.changed())
     this.ctx = ctx
     this.durability = new Durability(ctx)
-    this.follower = new Follower(ctx, this.durability, () => this.leadership.withdraw())
+    this.follower = new Follower(ctx, this.durability, () => this.leadership.becomeFollower())
     this.leadership = new Leadership(ctx, this.follower, this.durability)
     this.discovery = new Discovery(ctx, this.follower)
   }
 
-  /** For reading between steps: leases and the like are judged by these facts. */
+  /** Gives the core the present facts, so that the shell can read leases and the like between steps. */
   at(facts: Facts): this {
     this.ctx.facts = facts
     return this
@@ -49,15 +66,17 @@ export class Core {
     return this.leadership.election?.donor?.report.replid ?? this.follower.term?.replid
   }
 
+  /** A member replicates only from a known leader or donor, so its link waits until there is one. */
   get mayConnect(): boolean {
     return !governs(this.ctx.state.set) || this.expectedStream !== undefined
   }
 
+  /** Derives the state for INFO and the shell. It waits while the shell is promoting this server. */
   private changed(): void {
     const { ctx, leadership } = this
-    if (leadership.takingOver !== null) return
+    if (leadership.role === 'leader-elect') return
     ctx.adapter?.changed()
-    if (ctx.state.set?.mode === 'no') leadership.withdraw()
+    if (ctx.state.set?.mode === 'no') leadership.becomeFollower()
     if (governs(ctx.state.set)) this.discovery.asynchronous = false
     this.state = this.currentState()
     ctx.emit({ type: 'changed', state: this.state, set: ctx.state.set })
@@ -86,15 +105,15 @@ export function step(core: Core, event: Event, facts: Facts): readonly Action[] 
   return core.ctx.take()
 }
 
-/** Nothing that another server sends may break these. Those of offsets and saves are where they change. */
+/** No message of another server may break these. Offsets and saves are asserted where they change. */
 function checkInvariants({ ctx, follower, leadership: { election, leader } }: Core): void {
   const { epoch, set } = ctx.state
   if (leader !== null) {
     assert(election === null && follower.term === null, 'a leader neither stands nor follows')
     assert(leader.term.epoch === epoch, 'a leader has promised no later epoch')
     assert(leader.set.id === set?.id, 'a leader is in the set that it leads')
-  } else if (election?.isCandidate) {
-    assert(election.epoch === epoch && follower.term === null, 'a candidate keeps its own promise')
+  } else if (election?.phase.role === 'candidate') {
+    assert(election.phase.epoch === epoch && follower.term === null, 'a candidate keeps its own promise')
   }
 }
 
@@ -127,7 +146,9 @@ function dispatch(core: Core, event: Event): void {
       ctx.link(event.address).failure ??= 'lost'
       return leader?.lost(ctx.link(event.address))
     case 'linkUnused':
-      // After a long stall even a member's link looks unused. A second one would pass for another server.
+      // After a long stall of this process, even the link to a member looks unused. If we dropped it and made
+      // a new one, that member would seem to answer on two links, and `Leader.answered` would ignore the
+      // second.
       if (leader?.contacts.values().some(({ link }) => link === ctx.link(event.address))) return
       return void ctx.links.delete(nameOf(event.address))
     case 'disconnected':
@@ -167,7 +188,8 @@ function dispatch(core: Core, event: Event): void {
     case 'dataReplaced':
       return durability.replaced()
     case 'foreignStream':
-      // With a term we would count as intact again before the link's next attempt, which waits for this save.
+      // We are about to take a stream that belongs to no epoch, and must first save that we are not intact.
+      // If we kept the term, `settle` would make us intact again before the link's next attempt.
       follower.term = null
       return durability.leaveStream()
     case 'directive':
@@ -185,7 +207,7 @@ function dispatch(core: Core, event: Event): void {
     case 'stand':
       return leadership.stand(event.ordered)
     case 'promoted':
-      return leadership.promoted(event.shard)
+      return leadership.becomeLeader(event.shard)
     case 'transferLeadership':
       return leadership.transferLeadership(event.successor)
     case 'left':
@@ -201,7 +223,7 @@ function dispatch(core: Core, event: Event): void {
   }
 }
 
-/** Anything may have happened since the decision began. */
+/** Continues a decision that has waited for a save or a timer, unless its election or leader has ended. */
 function resume(core: Core, event: Sequel): void {
   if (event.type === 'answer') return answer(core, event.asked, event.agreed)
   const { election, leader } = core.leadership
@@ -220,7 +242,7 @@ function roleChanged(core: Core): void {
   const { ctx, leadership } = core
   const { primary } = ctx.setting
   if (ctx.facts.isReplica) {
-    if (!leadership.election?.pullsFrom(primary)) leadership.withdraw()
+    if (!leadership.election?.pullsFrom(primary)) leadership.becomeFollower()
     core.follower.pointedAt(primary)
     if (!core.mayConnect && !ctx.facts.isLoading) core.discovery.join(primary)
   }
@@ -234,6 +256,7 @@ function setDirective({ ctx, discovery, leadership }: Core, directive: QuorumMod
   if (leadership.leader !== null) ctx.whenSaved({ type: 'reconfigure', round: leadership.leader })
 }
 
+/** server/site has decided that this server's site changes its role. See `SiteChange`. */
 function changeSite({ ctx, discovery, durability, follower }: Core, change: SiteChange): void {
   const { deployment = ctx.state.deployment, entry, leaves, site } = change
   if (entry !== undefined) {
@@ -260,7 +283,7 @@ function changeSite({ ctx, discovery, durability, follower }: Core, change: Site
   ctx.changed()
 }
 
-/** The versions of a leader's set are its own business. */
+/** Takes a later version of our set from another server. A leader makes the versions of its set itself. */
 function learn({ follower, leadership }: Core, set: SyncSet | null): void {
   if (set?.id !== leadership.leader?.set.id) follower.learn(set)
 }
@@ -274,6 +297,7 @@ function reported(core: Core, ask: Ask, report: Report | null): void {
   else if (ask.purpose === 'news') learn(core, report?.set ?? null)
 }
 
+/** A request is acted on at once, but as a rule it is answered only when its effects are saved. */
 function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
   const { ctx } = core
   const { request, connection, seen } = asked
@@ -283,17 +307,19 @@ function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
   const isQuestion = (request.kind === 'probe' || request.kind === 'join') && ctx.isSaving
   const isUnsavedVote = request.kind === 'fence' && event.agreed && saved.epoch < request.epoch
   if (request.kind === 'heartbeat' && saved.set === state.set && saved.epoch === state.epoch) {
-    // A receipt vouches only for the set and the epoch, so the lease does not wait for other saves.
+    // The answer to a heartbeat promises only the set and the epoch. Those are saved, so the leader's lease
+    // need not wait for any other save.
     ctx.emit({ type: 'next', event })
   } else if (hasLed && isDiskWaiting && (isQuestion || isUnsavedVote)) {
-    // The save may never end, and our successor's later requests wait behind this one. It need not wait for
-    // the end of our lease, and asks again for our vote.
+    // We were the leader, our disk hangs, and a candidate asks us. If we waited for the save, the candidate
+    // would have to wait for the end of our lease. So we answer at once that we do not lead, without a vote
+    // and with what is on disk. The candidate asks for the vote again.
     const answer = { ...reportOf(core, false, seen), set: saved.set, epoch: saved.epoch }
     ctx.emit({ type: 'answer', connection, answer })
   } else ctx.whenSaved(event)
 }
 
-/** Acts on a request, and returns whether we agree to it, provided that what we have noted can be saved. */
+/** Acts on a request, and returns whether we agree to it. The answer takes that back if the save fails. */
 function consider(core: Core, { request }: Asked): boolean {
   const { ctx, follower, leadership } = core
   if (request.kind === 'heartbeat') return follower.heartbeat(request)

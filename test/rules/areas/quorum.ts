@@ -65,7 +65,7 @@ export const rules: Rule[] = [
   ),
   rule('the candidate gets the most advanced data', LOST, [
     ELECTION,
-    'this.hasDataOf(voters.reduce(moreAdvanced)) &&',
+    'this.hasDataOf(candidate, voters.reduce(moreAdvanced)) &&',
     '',
   ]),
   rule('a later epoch counts for more than a longer log', LOST, [
