@@ -13,6 +13,7 @@ import {
   receivePromotionReply,
   requestInfo,
 } from './failover/failover.ts'
+import { followLeader } from './failover/follow-leader.ts'
 import { rewriteConfig } from './failover/planned-failover.ts'
 import { repairReplicas } from './failover/repairs.ts'
 import { demoteReturned, holdReturned } from './failover/return.ts'
@@ -170,6 +171,7 @@ function act(step: Step, master: Master): void {
   }
   if (isPassive(master)) return followActiveSite(step, master)
   judge(step, master)
+  followLeader(step, master)
   repairReplicas(step, master)
   advise(step, master)
 }

@@ -4,7 +4,7 @@
  * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
-import { KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
+import { DOWN_AFTER, KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import { helloCommand, type Step } from './context.ts'
 import { clockSkew, currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
@@ -80,6 +80,12 @@ export function tellKnownServers(step: Step, master: Master, founder: Instance):
     isAwaited(server) || (isEmpty && (server.holdsKeys || server.loading))
   for (const text of known.some(hasMore) ? [count] : [count, count + MERELY_UP])
     step.send(founder, 'hello', [helloCommand(master, founder, text)])
+}
+
+/** A member stands for election by itself after several times our down-after (follow-leader.ts). */
+export function tellDownAfter(step: Step, master: Master, member: Instance, known: string | undefined): void {
+  if (known !== undefined && Number(known) !== master.downAfter && !master.isUnlisted)
+    step.send(member, 'hello', [helloCommand(master, member, `${DOWN_AFTER}${master.downAfter}`)])
 }
 
 /** Its listed ID is in one file with the sync set, so it has not merely lost the set. */

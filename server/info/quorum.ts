@@ -57,6 +57,10 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     ofQuorum(({ displaced }) => displaced.backup),
   ),
   field(
+    'quorum_down_after_ms',
+    ofQuorum(({ nomination, shard }) => (shard === null ? nomination.downAfterMs : null)),
+  ),
+  field(
     'quorum_member_id',
     ofQuorum(({ core }) => core.ctx.state.id),
   ),

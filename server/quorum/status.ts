@@ -142,7 +142,7 @@ export function statusOf({
     rival: rivals.other,
     absentServers: founding.census.absent,
     memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.complete }),
-    canElect: set !== null && survivors.canElect(set, intact ? self.id : null),
+    canElect: set !== null && survivors.canElect(set, core.follower.report(false, '')),
     isHalted:
       leader === null &&
       core.follower.leader === null &&

@@ -50,10 +50,10 @@ export class Survivors {
     return this.byId.size > 0 && !this.byId.values().some(isLed)
   }
 
-  /** Whether a majority is known to count in an election; `own` is this server's ID if it does. */
-  canElect(set: SyncSet, own: string | null): boolean {
+  /** Whether a majority is known to count in an election. `own` is this server's report. */
+  canElect(set: SyncSet, own: Report): boolean {
     this.forgetOld()
-    return mostMembers(set, id => id === own || this.byId.get(id)?.report.intact === true)
+    return mostMembers(set, id => (id === own.id ? own : this.byId.get(id)?.report)?.intact === true)
   }
 
   /**

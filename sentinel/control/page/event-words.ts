@@ -37,6 +37,7 @@ const WORDS: Record<string, Words> = {
   '-odown': () => ['The sentinels no longer take the primary for down', 'good'],
   '+reboot-behind': () => ['The primary came back without its data', 'bad'],
   '+reinstate-master': () => ['No replica can take over, so the primary gets its role back', 'neutral'],
+  '+follow-leader': who => [`Too few sentinels answer, and the servers have elected ${who}`, 'neutral'],
   '+slave': who => [`${who} was found`, 'neutral'],
   '+sentinel': who => [`${who} was found`, 'neutral'],
   '+reboot': who => [`${who} was restarted`, 'neutral'],

@@ -64,7 +64,7 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   const { master, instance } = owner
   instance.pubsub.lastActivity = step.now
   if (instance.isRemote && text !== ROLE_CHANGED && !text.startsWith(IS_BUSY)) return
-  // The count of servers is a sentinel's message to that server.
+  // The count of servers and down-after are a sentinel's messages to that server.
   if (text.length > MESSAGE_MAX || text.startsWith(KNOWN_SERVERS)) return
   const badge = parseBadge(text)
   if (badge !== null) {

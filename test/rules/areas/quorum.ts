@@ -9,12 +9,14 @@ const ELECTION = 'server/quorum/core/election.ts'
 const FOLLOWER = 'server/quorum/core/follower.ts'
 const LEADER = 'server/quorum/core/leader.ts'
 const RECONFIGURATION = 'server/quorum/core/reconfiguration.ts'
+const NOMINATION = 'server/quorum/self-nomination.ts'
 
 const LOST = /a confirmed write is lost/
 const DIRTY = /a client has seen a write that is undone/
 const STALE = /a read misses a confirmed write/
 
 const rule = rowsIn('simulation/quorum/safety.test.ts')
+const ofNomination = rowsIn('simulation/quorum/self-nomination.test.ts')
 
 function waitsOnlyIf(condition: string): Edit {
   return [ADMISSION, 'if (awaited > client.awaited)', `if (awaited > client.awaited && ${condition})`]
@@ -114,5 +116,20 @@ export const rules: Rule[] = [
     COMMIT,
     'giveUp(): number {',
     'giveUp(): number { this.pass(this.waiting, 0)',
+  ]),
+  ofNomination('a replica stands by itself when the sentinels cannot act', /the number of primaries/, [
+    NOMINATION,
+    'this.downAfterMs === 0 ||',
+    'true ||',
+  ]),
+  ofNomination('a replica with priority 0 does not stand by itself', /the number of primaries/, [
+    NOMINATION,
+    'priority === 0 ||',
+    '',
+  ]),
+  ofNomination('the last sentinel names the leader that the servers have elected', /the named primary/, [
+    'sentinel/core/failover/follow-leader.ts',
+    'leader === null ||',
+    'true ||',
   ]),
 ]

@@ -33,7 +33,7 @@ export class SentinelChecker {
   private readonly shown = new Map<string, Epochs>()
   /** The epochs in its memory, until it restarts. */
   private readonly held = new Map<string, Epochs>()
-  /** Epochs of forced failovers, which need no election, so two may have the same epoch. */
+  /** Epochs of forced failovers and of `+follow-leader`, which need no election, so two may have the same epoch. */
   private readonly forced = new Set<number>()
   /** Elections up to this epoch may be held again, because a sentinel has lost its disk. */
   private forgottenUpTo = -1
@@ -49,6 +49,8 @@ export class SentinelChecker {
       if (action.type === 'send') for (const command of action.commands) this.sent(node, command, early)
       else if (action.type === 'answer') this.answered(node, action.reply)
       else if (action.type === 'publish' && action.name === '+elected-leader') this.elected(node)
+      else if (action.type === 'publish' && action.name === '+follow-leader')
+        this.forced.add(node.state.currentEpoch)
     }
     this.epochsNeverFall(node)
   }

@@ -162,6 +162,20 @@ export const QUORUM_FAULTS = {
     deployment.troubledUntil = Math.max(deployment.troubledUntil, endsAt)
     return `${laggard.host} lags behind ${primary.host}`
   },
+  /** The primary and most sentinels are away for so long that a replica stands by itself. */
+  'host of the sentinels'(deployment, dice, ms) {
+    const { primaries, sentinels, setup, world } = deployment
+    if (primaries.length === 0) return null
+    const hosts = [primaries[0]!, ...sentinels.toSpliced(dice.below(sentinels.length), 1)]
+    const awayMs = 4 * setup.downAfterMs + ELECTION_WAIT_MS + 2 * ms
+    deployment.troubledUntil = Math.max(deployment.troubledUntil, world.time.now + awayMs)
+    const stop = dice.pick(['losePower', 'kill', 'pause'] as const)
+    for (const host of hosts) {
+      host[stop](awayMs)
+      deployment.bootIn(host, awayMs)
+    }
+    return `${stop} of ${hosts.map(({ host }) => host).join(' ')} for ${awayMs} ms`
+  },
   /** Unlike a partition, this leaves servers that reach both sides, and sentinels that reach all. */
   'cut links'({ servers, world }, dice, ms) {
     const links = servers.flatMap(from => servers.filter(to => to !== from).map(to => [from.host, to.host]))

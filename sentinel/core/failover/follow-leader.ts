@@ -1,0 +1,32 @@
+/*
+ * When too few sentinels are left to elect one of them, the members of a sync set elect a leader by
+ * themselves (server/quorum/self-nomination.ts). A sentinel then names that leader without an election: it
+ * commands no server, and only passes on what a majority of the servers has decided.
+ *
+ * Like a forced failover, this takes a new configuration epoch without votes, so that proxies prefer the
+ * address, and the other sentinels adopt it when they return.
+ */
+import type { Step } from '../context.ts'
+import { queueReconfScript } from '../scripts.ts'
+import { votesNeeded } from '../state.ts'
+import { rivalLeader } from '../sync-set.ts'
+import type { Master } from '../types.ts'
+import { switchMaster } from './switch.ts'
+
+export function followLeader(step: Step, master: Master): void {
+  const { now, state } = step
+  const { failoverState, primary } = master
+  if (!primary.sdown || (failoverState !== 'none' && failoverState !== 'wait_start')) return
+  const leader = rivalLeader(master, now)
+  if (leader === null || leader === primary) return
+  const answering = 1 + [...master.sentinels.values()].filter(peer => !peer.sdown).length
+  // When a partition ends, we may see the leader before the peers that have promoted it.
+  if (answering >= votesNeeded(master) || now - leader.roleReportedTime < state.periods.ping) return
+  master.configEpoch = ++state.currentEpoch
+  master.configIsOurs = false
+  step.persist()
+  step.event('warning', '+new-epoch', master, null, String(state.currentEpoch))
+  step.event('warning', '+follow-leader', master, leader)
+  queueReconfScript(step, master, 'observer', primary, leader.host, leader.port)
+  switchMaster(step, master, leader.host, leader.port)
+}

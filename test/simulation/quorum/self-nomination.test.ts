@@ -1,0 +1,83 @@
+/* The host of the primary and two of the three sentinels dies. */
+import { expect, test } from 'vitest'
+import { illness } from '../checkers/health.ts'
+import { DOWN_AFTER_MS, start } from '../proxy/start.ts'
+import { VirtualClient } from '../world/client.ts'
+import { Trio } from './trio.ts'
+
+const named = (world, { host }) =>
+  new VirtualClient(world, host, 26379).ask('SENTINEL GET-MASTER-ADDR-BY-NAME m')
+
+function hostDies(...lines: [server: number, line: string][]) {
+  const it = start()
+  const { deployment, servers, world } = it
+  for (const [server, line] of lines) expect(it.ask(line, servers[server])).toBe('+OK')
+  const client = it.connect('SET k 1')
+  world.run(1000)
+  const dead = [servers[0], ...deployment.sentinels.slice(1)]
+  for (const host of dead) host.losePower()
+  client.send('INCR k')
+  return { ...it, client, dead, last: deployment.sentinels[0] }
+}
+
+test('a replica stands by itself when the sentinels cannot act', () => {
+  const { deployment, world } = hostDies()
+  world.run(3 * DOWN_AFTER_MS)
+  expect(deployment.primaries, 'the sentinels have their time').toEqual([])
+  world.run(2000)
+  expect(deployment.primaries.length, 'the number of primaries').toBe(1)
+})
+
+test('the last sentinel names the leader that the servers have elected', () => {
+  const { client, dead, deployment, last, world } = hostDies()
+  world.run(5000)
+  const [leader] = deployment.primaries
+  expect(named(world, last), 'the named primary').toContain(leader.host)
+  expect(client.replies.at(-1)).toBe(':2')
+  for (const host of dead) host.boot()
+  world.run(3000)
+  expect([illness(deployment), deployment.primaries]).toEqual([null, [leader]])
+  for (const sentinel of deployment.sentinels) expect(named(world, sentinel)).toContain(leader.host)
+})
+
+test.each([1, 2])('the replica %i stands first, because of its priority', number => {
+  const { deployment, servers, world } = hostDies([number, 'CONFIG SET replica-priority 10'])
+  world.run(5000)
+  expect(deployment.primaries).toEqual([servers[number]])
+})
+
+test('a replica with priority 0 does not stand by itself', () => {
+  const { deployment, world } = hostDies(
+    [1, 'CONFIG SET replica-priority 0'],
+    [2, 'CONFIG SET replica-priority 0'],
+  )
+  world.run(10_000)
+  expect(deployment.primaries.length, 'the number of primaries').toBe(0)
+})
+
+test('sentinels that can act decide alone', () => {
+  const { deployment, failOver, world } = start()
+  failOver()
+  world.run(5000)
+  expect(deployment.primaries.length).toBe(1)
+  expect(world.trace.filter(line => /stands by itself|follow-leader/.test(line))).toEqual([])
+})
+
+test('no replica stands while most members hear the leader, or without a majority', () => {
+  const { deployment, servers, world } = start()
+  const [a, b, c] = servers
+  for (const sentinel of deployment.sentinels.slice(1)) sentinel.losePower()
+  world.network.cut(a.host, b.host)
+  world.run(5000)
+  a.losePower()
+  c.losePower()
+  world.run(5000)
+  expect(world.trace.filter(line => line.includes('stands by itself'))).toEqual([])
+})
+
+test('without sentinels, the operator chooses the next primary', () => {
+  const it = new Trio()
+  it.servers[0].losePower()
+  it.world.run(60_000)
+  expect(it.servers.slice(1).map(server => it.info(server, 'state'))).toEqual(['follower', 'follower'])
+})
