@@ -92,7 +92,8 @@ export class RoleLabel {
       }
       // A request without a response may have succeeded.
       this.current = null
-      log(`The label ${label}=${value} could not be set: ${failure}`)
+      if (wait < RETRY_MAX_MS) log(`The label ${label}=${value} could not be set: ${failure}`)
+      this.told = null
       await sleep(wait)
       wait = Math.min(wait * 2, RETRY_MAX_MS)
     }

@@ -73,8 +73,9 @@ test('the Service leads to the old server, also while a pod is replaced', async 
 })
 
 test('a failover of the old deployment loses no write, although the deposed primary stays up', async () => {
-  using talk = await Conversation.open({ host: OWN_ADDRESS, port: sentinel.port }, 10_000, ['', PASSWORD])
+  const talk = await Conversation.open({ host: OWN_ADDRESS, port: sentinel.port }, 10_000, ['', PASSWORD])
   await until('it fails over', async () => (await talk.ask('SENTINEL', 'FAILOVER', 'shop')) === 'OK')
+  talk.close()
   await sentinel.says(/\+switch-master/)
   await allRelay()
   await expectAllWrites('failover of the source')

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Certificates } from '../support/certificates.ts'
 import { Applications } from './applications.ts'
-import { kill, run, shrinkVolume, until, whileApiIsOutOfReach } from './kubernetes.ts'
+import { kill, type Pod, run, shrinkVolume, until, whileApiIsOutOfReach } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
@@ -41,11 +41,18 @@ test('status is healthy with that certificate, and knows the zones', async () =>
 })
 
 test('a killed and a deleted pod start again without the API', async () => {
+  const { name } = await replica()
+  const untilReady = async (end: (pod: Pod) => Promise<unknown>) => {
+    const before = await release.pod(name)
+    await end(before)
+    const isBack = (pod: Pod) => pod.containerId !== before.containerId && pod.readyAt > 0
+    await until('it is ready again', () => release.pod(name), isBack)
+    expect(await release.ask(await release.pod(name), 'INFO replication')).toContain('master_link_status:up')
+  }
   await applications.through('starts without the API', 'planned', () =>
     whileApiIsOutOfReach(async () => {
-      await kill(await replica())
-      await release.kubectl(`delete pod ${(await replica()).name}`)
-      await release.settled()
+      await untilReady(kill)
+      await untilReady(() => release.kubectl(`delete pod ${name}`))
       await applications.writeMore()
     }),
   )
