@@ -79,6 +79,8 @@ test('a failover of the old deployment loses no write, although the deposed prim
   await sentinel.says(/\+switch-master/)
   await allRelay()
   await expectAllWrites('failover of the source')
+  // A takeover is refused while the source has two primaries.
+  await redis.says(/MASTER <-> REPLICA sync: (Finished|Master accepted)/)
   redis = second
 })
 

@@ -45,7 +45,7 @@ test('a killed and a deleted pod start again without the API', async () => {
   const untilReady = async (end: (pod: Pod) => Promise<unknown>) => {
     const before = await release.pod(name)
     await end(before)
-    const isBack = (pod: Pod) => pod.containerId !== before.containerId && pod.readyAt > 0
+    const isBack = (pod?: Pod) => pod && pod.containerId !== before.containerId && pod.readyAt > 0
     await until('it is ready again', () => release.pod(name), isBack)
     expect(await release.ask(await release.pod(name), 'INFO replication')).toContain('master_link_status:up')
   }
