@@ -1,10 +1,14 @@
 /* What `holdfast up` says about quorum writes. */
+import { lossOfPower } from '../../shared/replication/remedies.ts'
+import type { SyncSetSummary } from '../../shared/replication/sync-set-summary.ts'
+import { spelled } from '../hints.ts'
 import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 export function explainHalt(settings: Settings, words: Words): string {
   return [
-    'The servers may have lost acknowledged writes, so they take no new ones. That happens when the machine',
-    'goes down while the appliance runs (about the last second may be missing), or when files are removed.',
+    'The servers may have lost acknowledged writes, so they take no new ones. That happens when files are',
+    'removed, or when the machine goes down while the appliance runs (about the last second may be missing)',
+    'and quorum-after-power-loss is not "continue".',
     'If a server\'s log says "Damage found", it lacks all that follows the damage, which may be everything.',
     'Backups can be restored after the next step.',
     'Nothing was changed. To go on with the latest data that is left:',
@@ -13,6 +17,14 @@ export function explainHalt(settings: Settings, words: Words): string {
     '',
     `With ${setting(words, 'quorumWrites', 'fsync')} writes wait for the disk, and outlast a power failure.`,
   ].join('\n')
+}
+
+export function describeLosses(syncSets: readonly (SyncSetSummary | null)[]): string[] {
+  return syncSets.flatMap(set => {
+    if (set?.lostSince === undefined) return []
+    const remedy = `"holdfast cli ${set.leader} quorum acknowledge-loss" ends this warning.`
+    return `${lossOfPower(set.lostSince)} ${spelled(remedy)}`
+  })
 }
 
 export function describeMode(mode: string, words: Words): string {

@@ -32,7 +32,7 @@ import { explainLock } from './logins.ts'
 import { BRIEFLY, membersFor } from './members.ts'
 import { keepRecord, listOwn } from './membership.ts'
 import type { Examination } from './observer.ts'
-import { explainHalt } from './quorum-writes.ts'
+import { describeLosses, explainHalt } from './quorum-writes.ts'
 import { pair } from './standby.ts'
 import type { Supervisor } from './supervisor.ts'
 import { type Settings, setting, type Words } from './wording.ts'
@@ -73,6 +73,8 @@ export class Startup {
   private readonly members: DeploymentMember[]
   private readonly servers: Node[]
   /** Why the start has to be given up. */
+  /** Warnings of writes that a loss of power may have cost. */
+  losses: readonly string[] = []
   private failure: string | undefined
   private haltedLooks = 0
   /** Whether a server has started with a sync set. One that this start founds has nothing to lose. */
@@ -214,6 +216,7 @@ export class Startup {
     // A node that is down may have the latest data.
     const isHalted = states.includes('halted') && mayAct && hasOwnPrimary(observer.siteRole) && !ofOthers
     this.haltedLooks = isHalted && this.hadSet ? this.haltedLooks + 1 : 0
+    this.losses = describeLosses(syncSets)
     this.mode = [...new Set(syncSets.map(set => set?.mode ?? 'no'))].join(' and ')
     if (!deployment.isCluster) {
       const ofRecord = await this.keepSite(deployment, seen)

@@ -318,6 +318,7 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
     const kept = join(directory, 'dump.rdb.replaced')
     if (existsSync(kept)) warn(replacedBackup(name, kept))
   }
+  for (const text of startup.losses) warn(text)
   console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
   const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
   console.log(`Or ask: ${tool('status')}`)

@@ -58,7 +58,7 @@ cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-e
 primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up io-uring
 verify-interval
 cluster-bus-auth rdb-dialect repl-dialect skip-unsupported-keys
-deployment-id deployment-domain site-backlog-size
+deployment-id deployment-domain site-backlog-size quorum-after-power-loss
 quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file disk-stall-timeout busy-limit
 `
 

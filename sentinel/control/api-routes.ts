@@ -134,7 +134,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
       Object.fromEntries(
         sampler
           .syncSets()
-          .map(([name, { commitOffset, leaseMs, waitMs, ...set }]) => [
+          .map(([name, { commitOffset, leaseMs, waitMs, lostSince: _, ...set }]) => [
             name,
             { ...set, commit_offset: commitOffset, lease_milliseconds: leaseMs, wait_milliseconds: waitMs },
           ]),

@@ -39,6 +39,7 @@ export function quorumReport(
     epoch: number('quorum_epoch'),
     dataEpoch: number('quorum_data_epoch'),
     intact: fields.quorum_intact === '1',
+    downAfter: fields.quorum_down_after_ms === undefined ? null : number('quorum_down_after_ms'),
     unledSince: UNLED_STATES.includes(state) ? before?.unledSince || now : 0,
   }
 }
@@ -83,9 +84,12 @@ export function tellKnownServers(step: Step, master: Master, founder: Instance):
 }
 
 /** A member stands for election by itself after several times our down-after (follow-leader.ts). */
-export function tellDownAfter(step: Step, master: Master, member: Instance, known: string | undefined): void {
-  if (known !== undefined && Number(known) !== master.downAfter && !master.isUnlisted)
-    step.send(member, 'hello', [helloCommand(master, member, `${DOWN_AFTER}${master.downAfter}`)])
+export function tellDownAfter(step: Step, master: Master, server: Instance): void {
+  const { downAfter, isUnlisted } = master
+  const { quorum } = server
+  if (quorum === null || (quorum.downAfter ?? downAfter) === downAfter || isUnlisted) return
+  if (step.send(server, 'hello', [helloCommand(master, server, `${DOWN_AFTER}${downAfter}`)]))
+    quorum.downAfter = downAfter
 }
 
 /** Its listed ID is in one file with the sync set, so it has not merely lost the set. */

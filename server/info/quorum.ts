@@ -72,7 +72,10 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   field(
     'quorum_loss_accepted_time',
     ofQuorum(({ lossAcceptedAt }) => Math.floor(lossAcceptedAt / 1000)),
-    gauge('holdfast_quorum_loss_accepted_timestamp_seconds', 'The last QUORUM ACCEPT-LOSS here; 0: none.'),
+    gauge(
+      'holdfast_quorum_loss_accepted_timestamp_seconds',
+      'The last accepted loss or recovery here; 0: none.',
+    ),
   ),
   field(
     'quorum_epoch',
@@ -90,6 +93,14 @@ export const QUORUM: readonly InfoField<Subject>[] = [
       'holdfast_quorum_intact',
       '1 while this server has all that it confirmed, and counts in elections.',
     ),
+  ),
+  field(
+    'quorum_recoverable',
+    ofQuorum(({ core }) => core.durability.isRecoverable),
+  ),
+  field(
+    'quorum_writes_lost_since',
+    ofQuorum(({ set }) => (governs(set) ? (set.lostSince ?? null) : null)),
   ),
   field(
     'quorum_set_version',

@@ -49,6 +49,8 @@ const requestVote = record({
   kind: oneOf(['fence']),
   set: syncSet,
   epoch: count,
+  /** The candidate needs the votes of all members, for core/recovery.ts. */
+  recovers: optional(flag),
 })
 export interface RequestVote extends Infer<typeof requestVote> {}
 
@@ -118,6 +120,9 @@ const report = record({
   unsure: optional(assumed<true>()),
   /** It still counts as loading, but has applied its whole log, and can vote in a moment. */
   opening: optional(assumed<true>()),
+  /** See `Durability.isRecoverable` and `MemberState.unsyncedSince`. Releases up to 0.6 omit both. */
+  recoverable: optional(flag),
+  unsyncedSince: optional(count),
   /** With `lost`, or without a leader: the last stream that it had confirmed. */
   lostTerm: optional(term),
   dataEpoch: count,

@@ -91,6 +91,7 @@ export class Observer {
       isAnnounced: store.bool('replica-announced'),
       leaseMs: store.number('quorum-lease'),
       timeoutMs: settings.quorumTimeoutMillis,
+      afterPowerLoss: store.text('quorum-after-power-loss'),
       entryBytes: PING.length,
       inCluster: shard !== null,
       isShardSettled: shard?.isSettled !== false,

@@ -28,6 +28,7 @@ interface Shell {
   after(ms: number, work: () => void): void
   handle(event: Event): void
   keepTicking(): void
+  recovered(lostSince: number): void
   refresh(state: QuorumState, set: SyncSet | null): void
   work(): void
 }
@@ -87,6 +88,8 @@ export class Performer {
         return this.promote(action.set)
       case 'elected':
         return replication.failover.cancel('This server was elected again')
+      case 'recovered':
+        return this.shell.recovered(action.lostSince)
       case 'deposed':
         return this.shell.shard?.deposed(action.shard)
       case 'appendEntry':

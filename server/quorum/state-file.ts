@@ -40,6 +40,9 @@ export interface Witness {
   noteSaves(saves: number): void
   readonly commit: KnownCommit | undefined
   noteCommit(commit: KnownCommit): void
+  readonly wasChanged: boolean
+  readonly syncedUntil: number
+  noteSynced(seconds: number): void
 }
 
 export class StateFile {

@@ -113,6 +113,7 @@ export function statusOf({
   const matters = (address: Address): boolean =>
     !hasRecord || !governs(set) || set.members.some(member => sameAddress(member, address))
   const link = links.all().find(each => each.failure?.startsWith('-') && matters(each.address))
+  const canElect = set !== null && survivors.canElect(set, core.follower.report(false, ''))
   return {
     state,
     mode: governs(set) ? set.mode : directive,
@@ -142,8 +143,9 @@ export function statusOf({
     rival: rivals.other,
     absentServers: founding.census.absent,
     memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.complete }),
-    canElect: set !== null && survivors.canElect(set, core.follower.report(false, '')),
+    canElect,
     isHalted:
+      !canElect &&
       leader === null &&
       core.follower.leader === null &&
       survivors.isHalted(set, core.follower.hasLost ? self.id : null),

@@ -6,6 +6,7 @@
 
 import type { Address } from '../peers/address.ts'
 import { CALLER_MS } from './core/context.ts'
+import { isRecoverable } from './core/recovery.ts'
 import { compareData, type Position, type Report } from './messages.ts'
 import { governs, isRatified, mostMembers, type SyncSet } from './sync-set.ts'
 
@@ -50,10 +51,11 @@ export class Survivors {
     return this.byId.size > 0 && !this.byId.values().some(isLed)
   }
 
-  /** Whether a majority is known to count in an election. `own` is this server's report. */
+  /** Whether a majority is known to count in an election, or a recovery would succeed. */
   canElect(set: SyncSet, own: Report): boolean {
     this.forgetOld()
-    return mostMembers(set, id => (id === own.id ? own : this.byId.get(id)?.report)?.intact === true)
+    const reportOf = (id: string): Report | undefined => (id === own.id ? own : this.byId.get(id)?.report)
+    return mostMembers(set, id => reportOf(id)?.intact === true) || isRecoverable(set, reportOf)
   }
 
   /**

@@ -65,6 +65,10 @@ export const syncSet = record({
   /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
   ending: flag,
   leaseMs: count,
+  /** It was founded by a release that has core/recovery.ts, so `quorum-after-power-loss auto` goes on. */
+  recovers: optional(flag),
+  /** After a recovery: writes from this time on may be missing. Unix seconds, or 0 if that is unknown. */
+  lostSince: optional(count),
   members: where(listOf(member), list => list.length > 0 && list.length <= MEMBERS_MAX),
   shard: optional(shardRecord),
 })

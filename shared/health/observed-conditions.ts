@@ -191,6 +191,14 @@ export const OF_A_DEPLOYMENT = {
     '"holdfast restore --replace" gives it to all; removing the file ends the warning.',
     'HoldfastReplicaAstray',
   ),
+  'writes-lost': {
+    ...warning(
+      'The last writes before a loss of power may be missing',
+      'Check them with your applications. Then run "holdfast cli <server> quorum acknowledge-loss".',
+      'HoldfastLossAccepted',
+    ),
+    advisory: true,
+  },
   'node-replaced': warning(
     'Another node answers at the address of a member',
     'Run "holdfast cluster fix".',

@@ -1,7 +1,12 @@
 /** What is wrong with quorum writes, and what to do about it. */
 
-import { IF_GONE } from '../replication/remedies.ts'
-import { byLatestData, type ServerInfo, type SyncSetSummary } from '../replication/sync-set-summary.ts'
+import { IF_GONE, lossOfPower } from '../replication/remedies.ts'
+import {
+  byLatestData,
+  type ServerInfo,
+  type SyncSetSummary,
+  unrecoverable,
+} from '../replication/sync-set-summary.ts'
 import { acceptingWith } from './conditions.ts'
 import { keyCount } from './fields.ts'
 import { isBlank } from './listing.ts'
@@ -81,7 +86,11 @@ export function* ofQuorumWrites(
       servers.some(each => each.where === address && !Number(answerOf(each)?.quorum_generation))
     const blanks = named('not-intact').filter(lacksSet)
     const first = `Restart ${blanks.join(', ')} with the former data directory. Only if that is gone, `
-    const remedy = (blanks.length > 0 ? first : '') + acceptingWith(accept)
+    const infos = infosOf({ servers })
+    const awaited = unrecoverable(byLatestData(infos)[0]!, infos).map(({ address }) => address)
+    const isAway = (address: string): boolean => [...named('down'), ...named('loading')].includes(address)
+    const wait = `The servers go on by themselves when ${awaited.join(', ')} is back. Only if it is gone, `
+    const remedy = (blanks.length > 0 ? first : awaited.every(isAway) ? wait : '') + acceptingWith(accept)
     yield problem('possible-loss', null, facts, { remedy })
   } else {
     const down = named('down')
@@ -100,11 +109,12 @@ export function* ofQuorumWrites(
 }
 
 function* whileServing(servers: Observation['servers'], set: SyncSetSummary): Problems {
-  const { members, needed, leader, trouble } = set
+  const { members, needed, leader, lostSince, trouble } = set
   const missing = members.filter(({ state }) => ABSENCES.has(state))
   const left = `${members.length - missing.length} of ${members.length} confirm writes, and ${needed} must`
   if (trouble !== null)
     yield problem('sync-set-trouble', leader, `The leader ${leader} says: ${trouble}.`, { remedy: '' })
+  if (lostSince !== undefined) yield problem('writes-lost', leader, lossOfPower(lostSince))
   for (const { address, state } of missing) {
     yield problem('member-missing', address, `The member ${address} ${ABSENCES.get(state)}; ${left}.`)
   }

@@ -18,6 +18,7 @@ export const LATER_CODES: readonly Code[] = [
   'slow-clients',
   'versions-differ',
   'webhook-failing',
+  'writes-lost',
 ]
 
 function restated(entry: JournalEntry, from: string, state: string): unknown {

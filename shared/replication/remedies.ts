@@ -37,3 +37,10 @@ export function relocateTo(primary: string, known: readonly string[]): string {
 
 /** Begins the error of a CONFIG SET quorum-writes whose outcome is unknown. */
 export const MODE_UNCONFIRMED = 'NOREPLICAS The mode is not confirmed'
+
+/** @param lostSince Unix seconds, or 0 if that is unknown */
+export function lossOfPower(lostSince: number): string {
+  const time = new Date(lostSince * 1000).toISOString().replace('.000', '')
+  const which = lostSince === 0 ? 'The last writes before it' : `Writes from ${time} until that stop`
+  return `Most servers have lost power, and have gone on with the latest data that was left. ${which} may be missing.`
+}

@@ -33,6 +33,8 @@ export interface SyncSetSummary {
   readonly members: readonly MemberSummary[]
   /** Members that must have a write. */
   readonly needed: number
+  /** After a loss of power that nobody has acknowledged: see `lossOfPower`. */
+  readonly lostSince?: number
   /** The rest is null without a leader. */
   readonly leader: string | null
   readonly commitOffset: number | null
@@ -129,7 +131,7 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
   const members = membersOf(source, leader === undefined ? servers : null)
   const needed = numberIn(source, 'quorum_members_needed')
   const hopeful = members.filter(({ state }) => state !== 'not-intact').length
-  const unled = hopeful < needed ? 'halted' : 'leaderless'
+  const unled = hopeful < needed && unrecoverable(source, servers).length > 0 ? 'halted' : 'leaderless'
   const unfounded = info.quorum_state === 'pending' ? 'pending' : 'forming'
   // A follower only knows that it hears no leader.
   const standing = holders.find(each => ['candidate', 'isolated'].includes(each.info!.quorum_state!))
@@ -142,11 +144,19 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
     epoch: numberIn(source, 'quorum_epoch'),
     members,
     needed,
+    ...(info.quorum_writes_lost_since && { lostSince: Number(info.quorum_writes_lost_since) }),
     leader: leader?.address ?? null,
     commitOffset: leader ? numberIn(leader, 'quorum_commit_offset') : null,
     leaseMs: leader ? numberIn(leader, 'quorum_lease_ms') : null,
     waitMs: leader && waits > 0 ? Math.round(numberIn(leader, 'quorum_wait_usec') / waits) / 1000 : null,
   }
+}
+
+/** The members that are down, or would not go on by themselves after a loss of power. */
+export function unrecoverable(source: ServerInfo, servers: readonly ServerInfo[]): ListedMember[] {
+  const agrees = (id: string): boolean =>
+    servers.some(({ info }) => info?.quorum_member_id === id && info.quorum_recoverable === '1')
+  return listedMembers(source.info!).filter(({ id }) => !agrees(id))
 }
 
 /** @param servers where to look for the members' states; null: `source` knows them */

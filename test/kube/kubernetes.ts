@@ -85,10 +85,15 @@ export async function endpointsOf(namespace: string, service: string): Promise<s
   return all.flatMap(({ conditions, targetRef }) => (conditions.ready ? [targetRef.name] : [])).sort()
 }
 
-/** SIGKILL for the pod's process. Resolves when the kubelet has started it again. */
-export async function kill({ namespace, uid, node, containerId, restarts }: Pod): Promise<void> {
+export async function signal({ node, containerId }: Pod, name: string): Promise<void> {
   const socket = join(directory, 'state', node, 'containerd.sock')
-  await run('ctr', ['-a', socket, '-n', 'k8s.io', 'tasks', 'kill', '-s', 'KILL', containerId])
+  await run('ctr', ['-a', socket, '-n', 'k8s.io', 'tasks', 'kill', '-s', name, containerId])
+}
+
+/** SIGKILL for the pod's process. Resolves when the kubelet has started it again. */
+export async function kill(killed: Pod): Promise<void> {
+  const { namespace, uid, restarts } = killed
+  await signal(killed, 'KILL')
   const isBack = (pods: Pod[]) => !pods.some(pod => pod.uid === uid && pod.restarts === restarts)
   await until('it starts again', () => podsIn(namespace), isBack)
 }

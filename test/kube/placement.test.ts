@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { Applications } from './applications.ts'
 import { replaceProxies } from './counter.ts'
-import { endpointsOf, until, whileCutOff, whileDrained } from './kubernetes.ts'
+import { endpointsOf, signal, until, whileCutOff, whileDrained } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 describe.each(['helm', 'manifests'] as const)('by %s', route => {
@@ -58,4 +58,15 @@ describe.each(['helm', 'manifests'] as const)('by %s', route => {
       }),
     )
   })
+
+  if (route === 'manifests')
+    test('writes go on when the node of the primary dies with two sentinels', async () => {
+      const [primary] = await release.settled()
+      const second = (await release.pods('sentinel')).find(({ node }) => node !== primary!.node)!
+      await applications.through('primary and two sentinels gone', 'nothing lost', async () => {
+        await signal(second, 'STOP')
+        await whileCutOff(primary!.node, () => applications.writeMore().then(() => applications.writeMore()))
+        await signal(second, 'CONT').catch(() => {})
+      })
+    })
 })

@@ -50,7 +50,7 @@ export const quorumWrites: Group<Alert> = {
       severity: 'warning',
       component: 'replication',
       summary: '{{ $labels.job }} goes on with the data of {{ $labels.instance }}',
-      description: 'An operator has sent QUORUM ACCEPT-LOSS. Acknowledged writes may be missing.',
+      description: 'Most members have lost power, or an operator has accepted a loss. Writes may be missing.',
     },
   ],
 }

@@ -24,14 +24,7 @@ import { addReplica } from '../failover/switch.ts'
 import { reviewSite } from '../site/review.ts'
 import { isLeftOut, isPassive, siteReport } from '../site/role.ts'
 import { findReplica, sameAddress } from '../state.ts'
-import {
-  forgetAbandonedSets,
-  isMember,
-  lacksLease,
-  quorumReport,
-  tellDownAfter,
-  tellKnownServers,
-} from '../sync-set.ts'
+import { forgetAbandonedSets, isMember, lacksLease, quorumReport, tellKnownServers } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
@@ -117,7 +110,6 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   reviewSite(step, master, inst)
   mirrorServer(step, master, inst)
   if (!belongs(step.state, master, inst)) inst.quorum = null
-  if (inst.quorum !== null) tellDownAfter(step, master, inst, quorum.quorum_down_after_ms)
   if (step.state.tilt) return
   recallCache(step, master)
   if (role === 'slave' && inst.kind === 'slave') noteReconfProgress(step, master, inst)

@@ -7,7 +7,7 @@ import { requestInfo } from '../failover/failover.ts'
 import { holdsWrites } from '../failover/planned-failover.ts'
 import { sendHello } from '../hellos/hello.ts'
 import { allInstances } from '../state.ts'
-import { lacksLease } from '../sync-set.ts'
+import { lacksLease, tellDownAfter } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { awaitsReport } from './crash.ts'
 import { pingPeriod, sendPing } from './detection.ts'
@@ -46,6 +46,7 @@ export function converse(step: Step, master: Master, inst: Instance, aheadMs = 0
   else if (isDue) sendPing(step, master, inst)
   const greets = inst.lastHelloSent === 0 || now - inst.lastHelloSent >= state.periods.publish
   if (greets && !inst.isRemote && !holdsWrites(master, inst)) sendHello(step, master, inst)
+  tellDownAfter(step, master, inst)
 }
 
 /**

@@ -117,7 +117,7 @@ function ready(replication: Replication, ctx: NodeContext): boolean {
   }
   // A candidate copies the data of the member that has most.
   const { durability, follower } = quorum.core
-  const donates = follower.backsCandidate && durability.intact
+  const donates = follower.backsRecovery || (follower.backsCandidate && durability.intact)
   const unelected =
     !replication.isReplica() &&
     quorum.leader === null &&

@@ -37,12 +37,30 @@ const acceptLoss = command<NodeContext>({
         `ERR the sync set has a leader, ${nameOf(leader)}: if that has no quorum, run this there`,
       )
     }
+    if (quorum.core.follower.backsRecovery)
+      return reply.error('ERR all members are back, and another is about to go on with the latest data')
     const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead : null
     if (ahead !== null)
       return reply.error(`ERR this server is empty, and ${nameOf(ahead)} has later data: run this there`)
     const refusal = server.damage.withholdsData ? null : server.divergence.promotionRefused()
     if (refusal !== null) return reply.error(refusal)
     quorum.acceptLoss()
+    reply.ok()
+  },
+})
+
+const acknowledgeLoss = command<NodeContext>({
+  name: 'ACKNOWLEDGE-LOSS',
+  group: 'server',
+  since: '7.2.4',
+  arity: 2,
+  summary: 'Ends the warning that writes may be missing after a loss of power.',
+  complexity: 'O(1)',
+  flags: ['admin', 'noscript', 'stale', 'no_multi'],
+  run({ node: { quorum }, reply, server }) {
+    if (!quorum.governs) return reply.error('ERR this server has no sync set')
+    if (!server.authority.leads) return reply.error('ERR this server does not lead: run this on the primary')
+    quorum.handle({ type: 'acknowledgeLoss' })
     reply.ok()
   },
 })
@@ -79,7 +97,7 @@ export const quorum = command<NodeContext>({
   complexity: 'That of the subcommand.',
   flags: [],
   route: 'node',
-  subcommands: [acceptLoss, help, leave],
+  subcommands: [acceptLoss, acknowledgeLoss, help, leave],
 })
 
 export const clientQuorum = command<NodeContext>({

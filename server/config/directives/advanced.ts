@@ -258,6 +258,14 @@ export const holdfast = [
     about: 'milliseconds for which requests wait for a quorum before they are refused',
   }),
   directive({
+    name: 'quorum-after-power-loss',
+    kind: oneOf(['auto', 'continue', 'wait']),
+    default: 'auto',
+    about:
+      'when most members have lost power and all are back: `continue` with the latest data, or `wait` for an ' +
+      'operator; `auto` waits only in a sync set from before 0.7.0',
+  }),
+  directive({
     name: 'disk-stall-timeout',
     kind: integer(0, 3_600_000),
     default: '1500',

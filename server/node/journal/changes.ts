@@ -35,6 +35,7 @@ export interface Node extends Subsystems {
 /** Commands that are recorded with their arguments, none of which is a secret. */
 const QUOTED: readonly [kind: Draft['kind'], ...names: string[]][] = [
   ['failover', 'failover', 'replicaof', 'slaveof', 'cluster|failover', 'quorum|accept-loss'],
+  ['failover', 'quorum|acknowledge-loss'],
   [
     'member',
     'shutdown',

@@ -9,7 +9,8 @@
  * advanced voter of any majority has them all. Unlike in Raft, a voter does not refuse a candidate with less
  * data. The candidate instead copies the data of that voter, its *donor*.
  *
- * The candidate has won when it has that data, and the lease of the old leader has surely ended.
+ * The candidate has won when it has that data, and the lease of the old leader has surely ended. If no
+ * majority is intact, the votes of all members may do instead (recovery.ts).
  */
 
 import { REFUSED } from '../../../shared/ports/dial.ts'
@@ -27,12 +28,14 @@ import {
 import type { Context } from './context.ts'
 import type { Ask, Link } from './events.ts'
 import type { Follower } from './follower.ts'
+import { isRecoverable, lostSince } from './recovery.ts'
 
 interface ElectionOptions {
   readonly ordered: boolean
   /** The new epoch must be later than this one, which some member has promised already. */
   readonly after: number
   won(epoch: number): void
+  recovered(lostSince: number): void
 }
 
 interface Answer {
@@ -45,6 +48,8 @@ interface Answer {
 interface Candidate {
   readonly role: 'candidate'
   readonly epoch: number
+  /** No majority is intact, so it needs the votes of all members. */
+  readonly recovers: boolean
   /** If our own vote is not saved by this time, we stop asking, so that the voters are free for another. */
   readonly ownVoteDueAt: number
   /** Since when a majority has voted, and for how many lease times the other votes are waited for. */
@@ -111,6 +116,7 @@ export class Election {
     const now = ctx.now
     const stale = (answer: Answer): boolean => answer.link !== null && now - answer.at > 2 * this.set.leaseMs
     if (donor !== null && stale(this.answers.get(donor.report.id)!)) this.becomePreCandidate()
+    if (this.isRecoveryStuck(stale)) this.becomePreCandidate()
     const { phase } = this
     const diskHangs =
       phase.role === 'candidate' && !this.answers.has(ctx.state.id) && now > phase.ownVoteDueAt
@@ -119,6 +125,15 @@ export class Election {
     else for (const [id, answer] of this.answers) if (stale(answer)) this.answers.delete(id)
     for (const link of this.links()) if (ctx.isIdle(link)) this.ask(link)
     this.decide()
+  }
+
+  /** A member has gone again. Its voters must be free for an operator who accepts the loss without it. */
+  private isRecoveryStuck(stale: (answer: Answer) => boolean): boolean {
+    const { answers, ctx, phase } = this
+    if (phase.role !== 'candidate' || !phase.recovers || ctx.now <= phase.ownVoteDueAt) return false
+    return this.set.members.some(
+      ({ id }) => id !== ctx.state.id && (!answers.has(id) || stale(answers.get(id)!)),
+    )
   }
 
   private links(): Set<Link> {
@@ -134,7 +149,7 @@ export class Election {
     const from = ctx.self
     const request: Request =
       phase.role === 'candidate'
-        ? { kind: 'fence', from, set, epoch: phase.epoch }
+        ? { kind: 'fence', from, set, epoch: phase.epoch, recovers: phase.recovers || undefined }
         : { kind: 'probe', from, set }
     ctx.ask(link, request, 'election', answers)
   }
@@ -203,7 +218,9 @@ export class Election {
       return false
     }
     this.obstacle = this.lackOf(voters)
-    return voters.length >= majority(this.set) && this.ctx.failure === null
+    const mayRecover =
+      isMember(this.set, id) && isRecoverable(this.set, each => this.answers.get(each)?.report)
+    return (voters.length >= majority(this.set) || mayRecover) && this.ctx.failure === null
   }
 
   /**
@@ -241,7 +258,8 @@ export class Election {
     const { ctx } = this
     const epoch = 1 + Math.max(this.options.after, ...this.answers.values().map(({ report }) => report.epoch))
     const ownVoteDueAt = ctx.now + OWN_VOTE_LEASES * this.set.leaseMs
-    this.phase = { role: 'candidate', epoch, ownVoteDueAt, late: null, donor: null }
+    const recovers = this.intactMembers([...this.answers.values()]).length < majority(this.set)
+    this.phase = { role: 'candidate', epoch, recovers, ownVoteDueAt, late: null, donor: null }
     this.answers = new Map()
     ctx.log('notice', `standing for election in epoch ${epoch}.`)
     // The others save their votes while we save ours.
@@ -265,11 +283,33 @@ export class Election {
     const voters = this.intactMembers(promised)
     if (voters.length >= majority(this.set)) {
       if (this.awaitsLateVotes(candidate, voters)) return
-      if (this.hasDataOf(candidate, voters.reduce(moreAdvanced)) && this.leaseIsOver(promised))
+      const own = this.answers.get(this.ctx.state.id)!
+      const best = voters.reduce(moreAdvanced)
+      if (this.hasDataOf(candidate, own.report.intact ? own : null, best) && this.leaseIsOver(promised))
         this.options.won(candidate.epoch)
     } else if (answers.some(({ report }) => !report.accepted && report.epoch >= candidate.epoch)) {
       this.becomePreCandidate()
-    } else this.obstacle = this.lackOf(voters)
+    } else if (candidate.recovers) this.recover(candidate, promised)
+    else this.obstacle = this.lackOf(voters)
+  }
+
+  /**
+   * An operator accepts the loss on another member while we recover, and two sets go on. A member refuses
+   * that command for a lease time after our last request, so every vote must be fresher.
+   */
+  private recover(candidate: Candidate, promised: Answer[]): void {
+    const { ctx, set } = this
+    const fresh = promised.filter(({ at, link }) => link === null || ctx.now - at < set.leaseMs / 2)
+    const reportOf = (id: string): Report | undefined => fresh.find(({ report }) => report.id === id)?.report
+    this.obstacle = 'waiting for the votes of all members, after a loss of power'
+    if (promised.some(({ report }) => isMember(set, report.id) && !report.recoverable))
+      return this.becomePreCandidate()
+    if (!isRecoverable(set, reportOf)) return
+    const logs = fresh.filter(({ report }) => isMember(set, report.id)).map(byHeldEpoch)
+    const own = logs.find(({ link }) => link === null)!
+    const best = logs.reduce(moreAdvanced, own)
+    const hasAll = (best === own && candidate.donor === null) || this.hasDataOf(candidate, own, best)
+    if (hasAll && this.leaseIsOver(promised)) this.options.recovered(lostSince(set, reportOf))
   }
 
   /**
@@ -295,10 +335,9 @@ export class Election {
   }
 
   /** Whether our log has all that the most advanced voter has. If not, that voter becomes our donor. */
-  private hasDataOf(candidate: Candidate, best: Answer): boolean {
+  private hasDataOf(candidate: Candidate, own: Answer | null, best: Answer): boolean {
     const { ctx } = this
-    const own = this.answers.get(ctx.state.id)!
-    const source = candidate.donor ?? (own.report.intact ? own : null)
+    const source = candidate.donor ?? own
     if (source === null || moreAdvanced(source, best) !== source) {
       candidate.donor = best
       this.follower.noteEpochs(best.report.milestones ?? [])
@@ -332,6 +371,12 @@ export class Election {
     const holder = this.set.members.find(({ id }) => id === leaseHolder)
     return holderGone && holder !== undefined && this.ctx.link(holder).failure === REFUSED
   }
+}
+
+/** A recovery compares what the logs contain, not what the members have saved about them. */
+function byHeldEpoch(answer: Answer): Answer {
+  const { report } = answer
+  return { ...answer, report: { ...report, dataEpoch: report.heldEpoch ?? report.dataEpoch } }
 }
 
 /** The one with the later data; `a` if they are equal. */

@@ -76,6 +76,8 @@ export interface Started {
   readonly bootId: string
   readonly isSnapshot: boolean
   readonly isWhole: boolean
+  /** See `SyncClock`. Undefined if the files are damaged, or were changed by hand. */
+  readonly syncedUntil: number | undefined
 }
 
 /**
@@ -137,6 +139,8 @@ export type Event =
   | { type: 'bind'; set: SyncSet; hasData: boolean }
   /** QUORUM ACCEPT-LOSS. The new generation also replaces `rival` (../automatic/rivals.ts). */
   | { type: 'acceptLoss'; rival: SyncSet | null }
+  /** QUORUM ACKNOWLEDGE-LOSS. */
+  | { type: 'acknowledgeLoss' }
   | { type: 'stand'; ordered: boolean }
   | { type: 'transferLeadership'; successor: Address }
   /** The state file is removed, and this server has a new ID. */
@@ -169,6 +173,8 @@ export type Action =
   /** Makes this server a primary with a replication ID that no epoch has had. */
   | { type: 'promote'; set: SyncSet }
   | { type: 'elected' }
+  /** This server goes on after a loss of power. See `SyncSet.lostSince`. */
+  | { type: 'recovered'; lostSince: number }
   | { type: 'deposed'; shard: ShardRecord }
   /** Logs an entry that changes no key, and that every read waits for. */
   | { type: 'appendEntry' }

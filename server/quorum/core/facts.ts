@@ -60,6 +60,8 @@ export interface Setting {
   readonly isAnnounced: boolean
   readonly leaseMs: number
   readonly timeoutMs: number
+  /** `quorum-after-power-loss`. */
+  readonly afterPowerLoss: string
   /** The length of what `appendEntry` logs. */
   readonly entryBytes: number
   /** See `Shard`. */

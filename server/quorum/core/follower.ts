@@ -23,6 +23,8 @@ export class Follower {
   private backed = { id: '', until: 0 }
   /** Who has our promise for the current epoch; '' if we do not remember. */
   private promisedTo = ''
+  /** The candidate that last got our vote, if it asked for the votes of all members. */
+  private recoverer = ''
   /**
    * The ID of the set that we have left by QUORUM LEAVE. We do not join it again before the next REPLICAOF.
    */
@@ -77,6 +79,11 @@ export class Follower {
     return this.backs !== '' && this.term === null
   }
 
+  /** Whether that candidate is another server, and is about to go on after a loss of power. */
+  get backsRecovery(): boolean {
+    return this.backsCandidate && this.backs === this.recoverer
+  }
+
   /** Takes a version of the set that replaces ours. */
   learn(set: SyncSet | null): void {
     const ours = this.ctx.state.set
@@ -119,6 +126,7 @@ export class Follower {
     const { ctx } = this
     const before = ctx.state.set
     const same = before?.id === set.id
+    const wasRecoverable = this.durability.isRecoverable
     if (!same || set.mode === 'no') this.release()
     if (!same) ctx.emit({ type: 'forget' })
     // We were the primary, and a later leader has switched quorum writes off. It may lack our uncommitted
@@ -135,7 +143,11 @@ export class Follower {
     const earlierData = same ? this.durability.tableWith(heard) : heard
     // A founder has confirmed nothing yet, so it is intact at once. The founders can then elect another
     // leader if the first dies before they have caught up.
-    const first = isFounder ? { ...BLANK, intact: true, level: this.durability.wanted(set) } : BLANK
+    const founder = { ...BLANK, intact: true, level: this.durability.wanted(set) }
+    // The leader of a recovery restarts before anybody has caught up. The recovery must be repeated then.
+    const first = isFounder
+      ? founder
+      : { ...BLANK, unsyncedSince: wasRecoverable ? set.lostSince : undefined }
     if (isFounder) ctx.emit({ type: 'vouch', replid: null })
     ctx.save({ ...(same ? {} : first), set, directive, epoch: promised, earlierData })
     ctx.changed()
@@ -155,7 +167,7 @@ export class Follower {
    * Returns whether we vote for that candidate. The vote is sent when it is saved, if `hasVotedFor` still
    * holds.
    */
-  vote({ from, set, epoch }: RequestVote): boolean {
+  vote({ from, set, epoch, recovers }: RequestVote): boolean {
     const { ctx } = this
     if (!governs(ctx.state.set) || set.id !== ctx.state.set.id) return false
     if (epoch > ctx.state.epoch) {
@@ -165,6 +177,7 @@ export class Follower {
     }
     if (epoch !== ctx.state.epoch || this.promisedTo !== from.id) return false
     this.back(from.id)
+    this.recoverer = recovers ? from.id : ''
     return true
   }
 
@@ -339,6 +352,7 @@ export class Follower {
       ...(!durability.hasConfirmed && { restarted: true as const }),
       ...(durability.isUnsure && { unsure: true as const }),
       ...(this.isOpening && { opening: true as const }),
+      ...(durability.isRecoverable && { recoverable: true, unsyncedSince: ctx.state.unsyncedSince }),
       ...(this.hasLost && { lost: true as const }),
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,

@@ -369,6 +369,13 @@ export class Leader {
     return this.commitOffset >= this.recordedAt
   }
 
+  /** An operator has seen that writes may be missing, so the next version of the set no longer says so. */
+  acknowledgeLoss(): void {
+    const latest = this.ctx.state.set!
+    if (latest.lostSince !== undefined)
+      this.propose({ ...latest, lostSince: undefined, version: latest.version + 1 })
+  }
+
   private reconfigureSoon(): void {
     this.ctx.emit({ type: 'after', ms: 0, event: { type: 'reconfigure', round: this } })
   }

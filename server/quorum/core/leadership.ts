@@ -81,7 +81,8 @@ export class Leadership {
     // not name the old primary any more, so `replicaof` is cleared now, and put back if we lose.
     ctx.emit({ type: 'setReplicaof', listed: false })
     const won = (epoch: number): void => this.becomeLeaderElect(ledBy(ctx.state.set!, ctx.state.id, epoch))
-    const election = new Election(ctx, this.follower, { ordered, after, won })
+    const recovered = (lostSince: number): void => this.recover(lostSince)
+    const election = new Election(ctx, this.follower, { ordered, after, won, recovered })
     this.election = election
     ctx.changed()
     ctx.emit({ type: 'next', event: { type: 'campaign', round: election } })
@@ -109,6 +110,16 @@ export class Leadership {
     ctx.emit({ type: 'giveUp' })
     this.lossAcceptedIn = generation
     this.found(last, { generation, absorbed: rival?.origin ?? last?.absorbed, shard: last?.shard })
+  }
+
+  /** All members have voted for us after a loss of power, and we have the longest log (recovery.ts). */
+  private recover(lostSince: number): void {
+    const { ctx } = this
+    const last = ctx.state.set!
+    this.lossAcceptedIn = last.generation + 1
+    ctx.emit({ type: 'recovered', lostSince })
+    ctx.emit({ type: 'giveUp' })
+    this.found(last, { members: last.members, shard: last.shard, lostSince })
   }
 
   /** Resigns, and asks that member to stand for election. */
@@ -153,6 +164,8 @@ export class Leadership {
       founding: false,
       ending: false,
       leaseMs: ctx.setting.leaseMs,
+      recovers: last === null || last.recovers,
+      lostSince: last?.lostSince,
       members: [me],
       ...particulars,
     })

@@ -66,7 +66,12 @@ export const memberState = record({
   earlierData: optional(listOf(epochStart)),
   /** It still has every write that it has ever confirmed. Only intact members count in an election. */
   intact: flag,
-  /** Each of those writes is stored at least at this level. */
+  /**
+   * Set if a loss of power is the only reason why it is not intact: it may lack the writes from this time on.
+   * Unix seconds, or 0 if that is unknown.
+   */
+  unsyncedSince: optional(count),
+  /** Each write that it has confirmed is stored at least at this level. */
   level: oneOf(Object.values(Level)),
   /** The system's boot ID when the process started. Another one at the next start means a loss of power. */
   bootId: word,
@@ -90,6 +95,7 @@ export const BLANK = {
   dataOffset: 0,
   earlierData: undefined,
   intact: false,
+  unsyncedSince: undefined,
   level: Level.memory,
 } as const
 

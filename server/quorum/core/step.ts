@@ -17,7 +17,7 @@
  * 6. When a majority has confirmed the first entry, all inherited writes are committed with it (leader.ts).
  *
  * A set is founded without an election. ../bootstrap.ts founds it from the deployment's list of voters,
- * ../automatic without such a list, and `Leadership.acceptLoss` after a majority has lost its data.
+ * ../automatic without such a list, and `Leadership.acceptLoss` or recovery.ts after a majority has lost data.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -204,6 +204,8 @@ function dispatch(core: Core, event: Event): void {
       return leadership.found(event.last, { members: event.members, shard: event.shard })
     case 'acceptLoss':
       return leadership.acceptLoss(event.rival)
+    case 'acknowledgeLoss':
+      return leader?.acknowledgeLoss()
     case 'stand':
       return leadership.stand(event.ordered)
     case 'promoted':

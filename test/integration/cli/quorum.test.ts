@@ -38,7 +38,7 @@ async function probes(server: ServerProcess): Promise<number[]> {
 
 beforeAll(async () => {
   const config = (n: number) =>
-    `appendonly yes\nrepl-diskless-sync-delay 0\nquorum-lease 5000\nquorum-timeout 60000\ncontrol-port ${control + n}\n`
+    `appendonly yes\nrepl-diskless-sync-delay 0\nquorum-lease 5000\nquorum-timeout 60000\nquorum-after-power-loss wait\ncontrol-port ${control + n}\n`
   const first = await startHoldfast({ config: config(0) })
   const follow = (n: number) => startHoldfast({ config: `${config(n)}replicaof 127.0.0.1 ${first.port}\n` })
   servers = [first, ...(await Promise.all([1, 2].map(follow)))]

@@ -182,6 +182,19 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
   writeFileSync(configPath, config)
   const directories = [1, 2, 3].map(n => join(data, `server-${n}`))
   for (const directory of directories) fakeReboot(directory)
+  up()
+  await said(/^Ctrl-C here/m)
+  expect(output).toMatch(/Most servers have lost power.* may be missing. .*quorum acknowledge-loss/)
+  for (const server of [port, port + 1, port + 2]) {
+    await withClient(server, async redis => {
+      expect(await redis.get('greeting')).toBe('hello')
+      await redis.config('SET', 'quorum-after-power-loss', 'wait')
+      await redis.config('REWRITE')
+    })
+  }
+  await killEverything()
+  await make('down')
+  for (const directory of directories) fakeReboot(directory)
   const halted = await make('up')
   expect(halted.code).not.toBe(0)
   expect(halted.said).toContain('The servers may have lost acknowledged writes')

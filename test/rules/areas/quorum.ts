@@ -12,11 +12,13 @@ const RECONFIGURATION = 'server/quorum/core/reconfiguration.ts'
 const NOMINATION = 'server/quorum/self-nomination.ts'
 
 const LOST = /a confirmed write is lost/
+const LEADERS = /the number of leaders/
 const DIRTY = /a client has seen a write that is undone/
 const STALE = /a read misses a confirmed write/
 
 const rule = rowsIn('simulation/quorum/safety.test.ts')
 const ofNomination = rowsIn('simulation/quorum/self-nomination.test.ts')
+const ofRecovery = rowsIn('simulation/quorum/recovery.test.ts')
 
 function waitsOnlyIf(condition: string): Edit {
   return [ADMISSION, 'if (awaited > client.awaited)', `if (awaited > client.awaited && ${condition})`]
@@ -67,7 +69,7 @@ export const rules: Rule[] = [
   ),
   rule('the candidate gets the most advanced data', LOST, [
     ELECTION,
-    'this.hasDataOf(candidate, voters.reduce(moreAdvanced)) &&',
+    'this.hasDataOf(candidate, own.report.intact ? own : null, best) &&',
     '',
   ]),
   rule('a later epoch counts for more than a longer log', LOST, [
@@ -96,8 +98,8 @@ export const rules: Rule[] = [
   ),
   rule('a new leader waits for the end of the old lease', STALE, [
     ELECTION,
-    '&& this.leaseIsOver(promised)',
-    '',
+    'best) && this.leaseIsOver(promised)',
+    'best)',
   ]),
   rule('a member that has restarted assumes a whole lease', STALE, [
     FOLLOWER,
@@ -132,4 +134,54 @@ export const rules: Rule[] = [
     'leader === null ||',
     'true ||',
   ]),
+  ofRecovery('the servers go on when all are back after a loss of power', LEADERS, [
+    ELECTION,
+    '|| mayRecover',
+    '',
+  ]),
+  ofRecovery(
+    'a recovery waits for every member',
+    LEADERS,
+    [
+      'server/quorum/core/recovery.ts',
+      'set.members.every(({ id }) => agrees(reportOf(id)))',
+      'set.members.filter(({ id }) => agrees(reportOf(id))).length > 1',
+    ],
+    ['server/quorum/core/recovery.ts', 'reportOf(id)!.unsyncedSince', 'reportOf(id)?.unsyncedSince'],
+  ),
+  ofRecovery('a recovery takes the longest log', /the last write/, [
+    ELECTION,
+    'logs.reduce(moreAdvanced, own)',
+    'own',
+  ]),
+  ofRecovery('a damaged member prevents a recovery', LEADERS, [
+    DURABILITY,
+    'if (!isWhole || isSnapshot || !this.ctx.facts.hasFile || syncedUntil === undefined) return undefined',
+    'if (syncedUntil === undefined) return 0',
+  ]),
+  ofRecovery('a member that is told to wait prevents a recovery', LEADERS, [
+    DURABILITY,
+    "afterPowerLoss === 'wait' ||",
+    '',
+  ]),
+  ofRecovery('a sync set of an earlier release waits, unless it is told to continue', LEADERS, [
+    DURABILITY,
+    '!state.set.recovers',
+    'false',
+  ]),
+  ofRecovery('a recovery is repeated if its leader is killed before anybody has caught up', LEADERS, [
+    FOLLOWER,
+    'wasRecoverable ?',
+    'false ?',
+  ]),
+  ofRecovery('an operator cannot accept the loss on a member that has voted for a recovery', /the reply/, [
+    'server/commands/replication/quorum.ts',
+    'quorum.core.follower.backsRecovery',
+    'false',
+  ]),
+  ofRecovery(
+    'if a member goes during a recovery, an operator can accept the loss on any other',
+    /the reply/,
+    [ELECTION, 'this.isRecoveryStuck(stale)', 'false'],
+  ),
 ]

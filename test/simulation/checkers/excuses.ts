@@ -27,6 +27,7 @@ export const EXCUSES = {
   'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
   rollback: 'writes that only one other member has can be lost while that member is away',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
+  recovery: 'When every member is back with its own undamaged files, they go on with the latest data',
   'forced promotion': '`holdfast site promote --force` loses the writes that the standby had not received.',
   'closed by a promotion': 'Proxies close the connections that may have lost writes by it.',
   'detached proxy': 'The proxies of a detached site turn their clients away.',

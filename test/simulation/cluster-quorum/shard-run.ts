@@ -22,7 +22,7 @@ import { tryTrial } from '../disks/trial.ts'
 import { clusterSite, listKeeper, witnessKeyOf } from '../documents/keepers.ts'
 import { shelvedKeys } from '../documents/scan.ts'
 import { Workload } from '../documents/workload.ts'
-import { Damage } from '../quorum/damage.ts'
+import { Damage, onRecovery } from '../quorum/damage.ts'
 import { elementsOf } from '../quorum/list-client.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
 import { type Hooks, RESTART_MS, Run } from '../scenarios/run.ts'
@@ -84,6 +84,14 @@ export class ShardRun extends Run<ShardPlan> {
       if (subcommand === 'ACCEPT-LOSS') this.accepted(server)
       if (subcommand === 'SETSLOT') this.journal.moves++
     }
+    onRecovery(
+      shards.world,
+      () => shards.servers,
+      leader => {
+        count(this.tally, 'recovery')
+        this.accepted(leader)
+      },
+    )
     for (const server of shards.servers) this.supervise(server)
     this.audit([...this.lists, ...this.lists.map(largeListOf)], this.journal.operations)
   }

@@ -9,7 +9,7 @@ test.each([300, 600, 900])('the server stays the leader, %i ms after the order',
     sentinels: 1,
     downAfterMs: 60_000,
     lastNeverPromoted: false,
-    directives: ['appendonly yes', 'quorum-writes receipt'],
+    directives: ['appendonly yes', 'quorum-writes receipt', 'quorum-after-power-loss wait'],
   })
   const [primary, ...replicas] = servers
   const ask = (line: string) => new VirtualClient(world, primary.host).ask(line)

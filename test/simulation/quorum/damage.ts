@@ -8,10 +8,24 @@ import { harmedDisks, isLimited } from '../scenarios/strains.ts'
 import type { VirtualClock } from '../world/clock.ts'
 import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
+import type { World } from '../world/world.ts'
 import { statusOf } from './status.ts'
 
 /** The time that a server gets to put on its disk what it has, and to note that it has caught up. */
 const SETTLE_MS = 500
+
+/** Calls `recovered` just after a server has gone on by itself after a loss of power. */
+export function onRecovery(
+  world: World,
+  servers: () => readonly Machine[],
+  recovered: (leader: Machine) => void,
+): void {
+  world.onNote.add((who, text) => {
+    const leader =
+      text.includes('Quorum: Most servers have lost power') && servers().find(({ host }) => host === who)
+    if (leader) world.time.after(0, () => recovered(leader))
+  })
+}
 
 /** The servers of an appliance, or of a shard. */
 interface Group {
@@ -73,7 +87,7 @@ export class Damage {
     this.used.set(disk, bootId)
   }
 
-  /** An operator sends QUORUM ACCEPT-LOSS. */
+  /** An operator sends QUORUM ACCEPT-LOSS, or the servers go on by themselves. */
   accepted(): void {
     this.losses.accepted(this.time.now, this.group.servers(), [...this.used.keys()])
   }

@@ -1,7 +1,7 @@
 /* Faults and commands that the random runs do not have, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
 import type { Machine } from '../world/machine.ts'
-import { Trio } from './trio.ts'
+import { Trio, WAITING } from './trio.ts'
 
 const ONE = '$1\r\n1'
 
@@ -137,7 +137,7 @@ describe('replies', () => {
   })
 
   test('the others follow a replica that has accepted a loss before it had any link', () => {
-    const it = new Trio()
+    const it = new Trio(WAITING)
     const [a, b, c] = it.servers
     it.ask(a, 'SET kept 1')
     it.world.run(2000)

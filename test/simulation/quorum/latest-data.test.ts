@@ -9,13 +9,13 @@ import { parseInfo } from '../../../shared/health/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Machine } from '../world/machine.ts'
 import { infoAt } from './status.ts'
-import { Trio } from './trio.ts'
+import { Trio, WAITING } from './trio.ts'
 
 const WRITES = [1, 2, 3, 4, 5, 6]
 
 /** Three epochs with two writes each. The last server is down for the whole of the second. */
 function threeEpochs(lastLeader = 0): Trio {
-  const it = new Trio()
+  const it = new Trio(WAITING)
   const [a, b, c] = it.servers
   for (const [i, leader] of [a, b, it.servers[lastLeader]].entries()) {
     if (i === 1) c.kill()
@@ -122,7 +122,7 @@ test.each([
 })
 
 test('a server on its way to another primary is not drawn back by the calls of its old set', () => {
-  const it = new Trio()
+  const it = new Trio(WAITING)
   const [a, , c] = it.servers
   a.kill()
   for (const line of ['QUORUM LEAVE', 'REPLICAOF 10.0.1.9 6379', 'CONFIG SET quorum-writes receipt'])

@@ -36,6 +36,7 @@ const WITHOUT_AOF = [
 const OPTIONS = [
   'aof-use-rdb-preamble no',
   'auto-aof-rewrite-min-size 1kb',
+  'quorum-after-power-loss wait',
   'repl-backlog-size 1',
   'repl-diskless-load swapdb',
   'repl-ping-replica-period 1',

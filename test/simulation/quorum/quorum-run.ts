@@ -27,7 +27,7 @@ import type { Hooks } from '../scenarios/run.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
-import { Damage } from './damage.ts'
+import { Damage, onRecovery } from './damage.ts'
 import { Deployment } from './deployment.ts'
 import { ambushFounding, beginFault, type QuorumFaultKind } from './faults.ts'
 import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
@@ -85,6 +85,14 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
       syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
     }
     this.damage = new Damage(group, deployment.world.time, this.losses)
+    onRecovery(
+      deployment.world,
+      () => this.everyServer,
+      () => {
+        count(this.tally, 'recovery')
+        this.accept()
+      },
+    )
     for (const server of deployment.servers) this.watch(server)
     deployment.onNewServer = server => {
       this.supervise(server)

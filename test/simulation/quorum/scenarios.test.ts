@@ -4,7 +4,7 @@ import { parseInfo } from '../../../shared/health/fields.ts'
 import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { PROCESS } from '../world/host.ts'
-import { Trio } from './trio.ts'
+import { Trio, WAITING } from './trio.ts'
 
 const NO_QUORUM =
   '-NOREPLICAS No quorum: 1 of 3 members answer, 2 are needed. Start the missing members with their data, or wait ' +
@@ -238,8 +238,8 @@ describe('promotion', () => {
     expect(client.isClosed).toBe(true)
   })
 
-  test('after a loss of power everywhere, receipt waits for the operator', () => {
-    const it = new Trio()
+  test('after a loss of power everywhere, receipt can wait for the operator', () => {
+    const it = new Trio(WAITING)
     const [a, b] = it.servers
     expect(it.ask(b, 'QUORUM ACCEPT-LOSS')).toMatch(/^-ERR the sync set has a leader/)
     // So that all files have the same.

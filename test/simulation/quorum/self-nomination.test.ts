@@ -55,6 +55,17 @@ test('a replica with priority 0 does not stand by itself', () => {
   expect(deployment.primaries.length, 'the number of primaries').toBe(0)
 })
 
+test('the replicas hear at once that down-after is raised', () => {
+  const { deployment, servers, world } = start()
+  world.run(20_000)
+  for (const sentinel of deployment.sentinels)
+    deployment.command(sentinel, 'SENTINEL SET m down-after-milliseconds 600000')
+  world.run(200)
+  servers[0].losePower()
+  world.run(5000)
+  expect(deployment.primaries).toEqual([])
+})
+
 test('sentinels that can act decide alone', () => {
   const { deployment, failOver, world } = start()
   failOver()

@@ -4,6 +4,9 @@ import type { Machine } from '../world/machine.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
 
+/** For scenarios in which an operator accepts a loss of power. */
+export const WAITING = 'quorum-writes receipt\nquorum-after-power-loss wait'
+
 export class Trio {
   readonly world = new World(1)
   readonly servers: Machine[] = []

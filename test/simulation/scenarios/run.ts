@@ -204,7 +204,8 @@ export abstract class Run<Plan> {
 
 /** A damaged command may fail before the checksum after it is read. Nothing of such a load is kept. */
 function tellsOfDivergence(line: string, at: number, trace: readonly string[]): boolean {
-  if (!line.includes('AOF-loading-client')) return /== CRITICAL ==|has diverged/.test(line)
+  const cause = line.includes('has diverged') ? trace[at - 1]! : line
+  if (!cause.includes('AOF-loading-client')) return /== CRITICAL ==|has diverged/.test(line)
   const host = ` ${line.trim().split(' ')[1]} `
   const ends = [`${host}Damage found in /appendonlydir`, `${host}Ready to accept`]
   return !trace.find((each, i) => i > at && ends.some(end => each.includes(end)))?.includes(ends[0])

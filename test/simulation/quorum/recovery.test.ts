@@ -1,0 +1,188 @@
+/* All servers lose power at once, and come back with their own disks. */
+import { expect, test } from 'vitest'
+import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
+import { start } from '../proxy/start.ts'
+import type { Machine } from '../world/machine.ts'
+import { infoAt } from './status.ts'
+import { Trio } from './trio.ts'
+
+const leaders = ({ servers }: Trio) =>
+  servers.filter(({ isReady, node }) => isReady && node.quorum.state === 'leader')
+
+/** The first write is synced everywhere. Of the second, only the files that are `kept` have anything. */
+function powerCut(config = '', kept: number[] = []) {
+  const it = new Trio(`quorum-writes receipt\n${config}`)
+  const [a] = it.servers
+  for (let second = 0; second < 4; second++) {
+    it.demand(a, 'SET early v')
+    it.world.run(1500)
+  }
+  const texts = it.servers.map(server => server.disk.text(partOf(server)))
+  const [lateSecond] = /\d{10}/.exec(it.ask(a, 'TIME'))!
+  it.demand(a, 'SET late v')
+  it.world.run(20)
+  const paths = it.servers.map(partOf)
+  for (const at of kept) texts[at] = it.servers[at].disk.text(paths[at])
+  for (const [at, server] of it.servers.entries()) {
+    server.losePower()
+    server.disk.install(`/${paths[at]}`, texts[at])
+  }
+  return Object.assign(it, { lateSecond: Number(lateSecond) })
+}
+
+function partOf({ node }: Machine): string {
+  return `appendonlydir/${node.persistence.aof.files.manifest.incremental.at(-1).name}`
+}
+
+function boot(it: Trio, servers = it.servers): void {
+  for (const server of servers) server.boot()
+  it.world.run(6000)
+}
+
+function stateOf({ servers }: Trio): string | undefined {
+  const infoOf = (server: Machine) => parseInfo(infoAt(server, 'replication', 'quorum'))
+  return summarizeSyncSet(
+    servers.map(each => ({ address: `${each.host}:6379`, info: each.isReady ? infoOf(each) : null })),
+  )?.state
+}
+
+test('the servers go on when all are back after a loss of power', () => {
+  const it = powerCut()
+  const [a] = it.servers
+  boot(it)
+  expect(leaders(it).length, 'the number of leaders').toBe(1)
+  expect([it.info(a, 'generation'), it.info(a, 'members_online'), it.ask(a, 'SET more v')]).toEqual([
+    '2',
+    '3',
+    '+OK',
+  ])
+  for (const server of it.servers) expect(it.ask(server, 'EXISTS early late')).toBe(':1')
+  const since = Number(it.info(a, 'writes_lost_since'))
+  expect(since).toBeLessThanOrEqual(it.lateSecond)
+  expect(since).toBeGreaterThan(it.lateSecond - 10)
+})
+
+test('a recovery takes the longest log', () => {
+  for (const longest of [0, 1, 2]) {
+    const it = powerCut('', [longest])
+    boot(it)
+    expect(
+      it.servers.map(server => it.ask(server, 'EXISTS late')),
+      'the last write',
+    ).toEqual([':1', ':1', ':1'])
+  }
+})
+
+test('a recovery waits for every member', () => {
+  const it = powerCut('', [2])
+  const [a, b, c] = it.servers
+  boot(it, [a, b])
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+  expect(stateOf(it)).toBe('halted')
+  boot(it, [c])
+  expect(it.ask(a, 'EXISTS late')).toBe(':1')
+})
+
+test('a member with an empty disk prevents a recovery', () => {
+  const it = powerCut()
+  it.wipe(it.servers[2])
+  boot(it)
+  expect([leaders(it), stateOf(it)]).toEqual([[], 'halted'])
+})
+
+test('a damaged member prevents a recovery', () => {
+  const it = powerCut()
+  const { disk } = it.servers[2]
+  const path = partOf(it.servers[2])
+  disk.install(`/${path}`, disk.text(path).replace('early', 'yearl'))
+  boot(it)
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+})
+
+test('a member that is told to wait prevents a recovery', () => {
+  const it = powerCut('quorum-after-power-loss wait')
+  boot(it)
+  for (const server of it.servers.slice(1)) it.demand(server, 'CONFIG SET quorum-after-power-loss continue')
+  it.world.run(3000)
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+  it.demand(it.servers[0], 'CONFIG SET quorum-after-power-loss auto')
+  expect(stateOf(it)).toBe('leaderless')
+  it.leader()
+})
+
+test('a sync set of an earlier release waits, unless it is told to continue', () => {
+  const it = powerCut()
+  for (const { disk } of it.servers) {
+    const { set, ...rest } = JSON.parse(disk.text('quorum.state').trim().split('\n').at(-1))
+    disk.install('/quorum.state', JSON.stringify({ ...rest, set: { ...set, recovers: undefined } }))
+  }
+  boot(it)
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+  for (const server of it.servers) it.demand(server, 'CONFIG SET quorum-after-power-loss continue')
+  it.leader()
+})
+
+test('restarts and further losses of power before the recovery do not prevent it', () => {
+  const it = powerCut('', [1])
+  const [a, b, c] = it.servers
+  boot(it, [a, b])
+  it.restart(a)
+  b.losePower()
+  boot(it, [b, c])
+  expect(it.ask(it.leader(), 'EXISTS early late')).toBe(':2')
+})
+
+test('a recovery is repeated if its leader is killed before anybody has caught up', () => {
+  const it = powerCut()
+  const [a, b] = it.servers
+  it.when(b, 'the leader of epoch 1', () => {
+    a.kill()
+    it.world.time.after(500, () => a.boot())
+  })
+  boot(it)
+  expect(leaders(it).length, 'the number of leaders').toBe(1)
+  expect([it.info(a, 'generation'), it.ask(a, 'EXISTS early')]).toEqual(['3', ':1'])
+})
+
+test('an operator cannot accept the loss on a member that has voted for a recovery', () => {
+  const it = powerCut()
+  const [, b] = it.servers
+  for (const server of it.servers) server.boot()
+  it.untilLogged(b, 'voting for')
+  expect(it.ask(b, 'QUORUM ACCEPT-LOSS'), 'the reply').toContain('about to go on')
+})
+
+test('if a member goes during a recovery, an operator can accept the loss on any other', () => {
+  const it = powerCut()
+  const [a, b, c] = it.servers
+  it.when(a, 'standing for election', () => c.losePower())
+  boot(it)
+  expect(it.ask(b, 'QUORUM ACCEPT-LOSS'), 'the reply').toBe('+OK')
+})
+
+test('the warning outlasts a failover, and ends when it is acknowledged', () => {
+  const it = powerCut()
+  const [a, b] = it.servers
+  boot(it)
+  const since = it.info(a, 'writes_lost_since')
+  it.elect(b)
+  expect(it.info(b, 'writes_lost_since')).toBe(since)
+  expect(it.ask(a, 'QUORUM ACKNOWLEDGE-LOSS')).toContain('run this on the primary')
+  it.demand(b, 'QUORUM ACKNOWLEDGE-LOSS', 'QUORUM ACKNOWLEDGE-LOSS')
+  it.world.run(500)
+  expect(it.servers.map(server => it.info(server, 'writes_lost_since'))).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ])
+})
+
+test('a proxy closes the connections that may have lost writes, and serves new ones', () => {
+  const { connect, servers, world } = start()
+  const client = connect('SET k 1')
+  for (const server of servers) server.losePower()
+  for (const server of servers) server.boot()
+  world.run(4000)
+  expect([client.ask('GET k'), connect().ask('SET k 2')]).toEqual([null, '+OK'])
+})
