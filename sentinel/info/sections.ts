@@ -6,7 +6,7 @@
 import { clientState } from '../../shared/client/client.ts'
 import { REDIS_VERSION } from '../../shared/command/version.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
-import { SENTINEL_CODES } from '../../shared/health/conditions.ts'
+import { SENTINEL_CODES } from '../../shared/health/own-conditions.ts'
 import { denialFields } from '../../shared/info/denials.ts'
 import {
   counter,

@@ -1,6 +1,7 @@
 /** What a sentinel sees wrong with one deployment, for its journal. */
-import { rowOf, SENTINEL_CODES, SERVER_CODES } from '../../shared/health/conditions.ts'
+import { rowOf } from '../../shared/health/conditions.ts'
 import { deploymentVerdict } from '../../shared/health/deployment.ts'
+import { SENTINEL_CODES, SERVER_CODES } from '../../shared/health/own-conditions.ts'
 import { TICK_MS } from '../../shared/journal/keeper/keeper.ts'
 import {
   headline,

@@ -5,7 +5,7 @@
 import { printable } from '../../shared/bytes/printable.ts'
 import { certificateFindings } from '../../shared/health/certificates.ts'
 import { type Checkup, type Finding, isReadyToLead } from '../../shared/health/checkup.ts'
-import { SERVER_CODES } from '../../shared/health/conditions.ts'
+import { SERVER_CODES } from '../../shared/health/own-conditions.ts'
 import { size } from '../../shared/health/words.ts'
 import type { ClientLimit } from '../../shared/net/client-limit.ts'
 import type { Certificates } from '../../shared/ports/process.ts'

@@ -1,5 +1,5 @@
 /** INFO health, and the metrics that follow from the server's conditions. */
-import { SERVER_CODES } from '../../shared/health/conditions.ts'
+import { SERVER_CODES } from '../../shared/health/own-conditions.ts'
 import { field, gauge, type InfoField, metricOnly } from '../../shared/info/field.ts'
 import { healthFields } from '../../shared/info/health.ts'
 import type { Subject } from './subject.ts'

@@ -3,7 +3,7 @@
  * addresses that this server knows. A loss is to be accepted only when it is known.
  */
 import { certificateFindings } from '../../shared/health/certificates.ts'
-import { acceptingWith, CONDITIONS } from '../../shared/health/conditions.ts'
+import { acceptingWith, OWN_CONDITIONS } from '../../shared/health/own-conditions.ts'
 import { atSentinel, hostAndPort, RELOCATE } from '../../shared/replication/remedies.ts'
 import type { Server } from '../engine/server.ts'
 import { type KnownSentinel, watchSentinels } from '../replication/known-sentinels.ts'
@@ -63,7 +63,7 @@ export class Remedy {
   private remedyOf(status: QuorumStatus, trouble: string): string | null {
     const { memberAhead: ahead, self: me, shard, state } = status
     if (status.saveFailure !== null) return null
-    const expired = CONDITIONS['certificate-expired']
+    const expired = OWN_CONDITIONS['certificate-expired']
     if (this.hasExpired || status.expiredAt !== null) {
       const at = this.hasExpired ? 'this server' : hostAndPort(status.expiredAt!.host, status.expiredAt!.port)
       return `${expired.cause} (${at}). ${expired.remedy}`
@@ -86,7 +86,7 @@ export class Remedy {
       const accept = shard?.givingUp ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
       return acceptingWith(accept ?? there ?? acceptHere)
     }
-    const { remedy } = CONDITIONS[state === 'forming' ? 'sync-set-forming' : 'no-leader']
+    const { remedy } = OWN_CONDITIONS[state === 'forming' ? 'sync-set-forming' : 'no-leader']
     if (state === 'forming') {
       if (status.absentServers > 0) return remedy
       if (obstacle !== 'too-few' || shard?.hasSlots === false) return null

@@ -1,12 +1,12 @@
 /** What is wrong with quorum writes, in words for INFO, the log and NOREPLICAS. */
 
-import type { Code } from '../../shared/health/conditions.ts'
+import type { OwnCode } from '../../shared/health/own-conditions.ts'
 import { nameOf } from '../peers/address.ts'
 import type { QuorumStatus } from './status.ts'
 import { majority } from './sync-set.ts'
 
 /** The condition of a server that neither leads nor follows a leader with all its data. */
-export function conditionOf({ isHalted, leader, rival, state }: QuorumStatus): Code {
+export function conditionOf({ isHalted, leader, rival, state }: QuorumStatus): OwnCode {
   if (state === 'isolated' || state === 'outsider') return 'outside-sync-set'
   if (rival !== null) return 'rival-sync-sets'
   if (isHalted) return 'possible-loss'

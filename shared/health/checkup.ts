@@ -1,10 +1,10 @@
 /** What a process finds in itself, and what its probes answer for that. */
-import type { Severity } from './condition-row.ts'
-import { CONDITIONS, type Code } from './conditions.ts'
+import type { Row, Severity } from './condition-row.ts'
+import { OWN_CONDITIONS, type OwnCode } from './own-conditions.ts'
 
 /** A condition as a process finds it in itself. */
 export interface Finding {
-  readonly code: Code
+  readonly code: OwnCode
   /** The facts, as a phrase. */
   readonly detail: string
   /** The other processes that it concerns. */
@@ -19,8 +19,7 @@ export interface Finding {
   readonly keepsClients?: boolean
 }
 
-export function severityOf(code: Code, isPrimary: boolean, isMinor = false): Severity {
-  const { severity } = CONDITIONS[code]
+export function severityOf({ severity }: Row, isPrimary: boolean, isMinor = false): Severity {
   if (isMinor && severity !== 'note') return 'warning'
   return severity !== 'by role' ? severity : isPrimary ? 'critical' : 'warning'
 }
@@ -45,19 +44,22 @@ export interface Readiness {
 }
 
 export function ownSeverity({ role }: Checkup, { code, isMinor }: Finding): Severity {
-  return severityOf(code, role !== 'slave', isMinor)
+  return severityOf(OWN_CONDITIONS[code], role !== 'slave', isMinor)
 }
 
 /** /readyz: whether the process can do all the work of its role. */
 export function readinessOf({ role, findings, state }: Checkup): Readiness {
-  const bar = findings.find(({ code, refusal }) => CONDITIONS[code].unready || (refusal && role === 'master'))
+  const bar = findings.find(
+    ({ code, refusal }) => OWN_CONDITIONS[code].unready || (refusal && role === 'master'),
+  )
   return { ready: bar === undefined, role, reason: bar?.refusal ?? bar?.detail ?? state }
 }
 
 /** Whether a replica would be ready, with sound data, if promoted now. Elections prefer such a one. */
 export function isReadyToLead({ findings }: Checkup): boolean {
   return !findings.some(
-    ({ code }) => CONDITIONS[code].avoided || (CONDITIONS[code].unready && !CONDITIONS[code].inFailover),
+    ({ code }) =>
+      OWN_CONDITIONS[code].avoided || (OWN_CONDITIONS[code].unready && !OWN_CONDITIONS[code].inFailover),
   )
 }
 
@@ -66,7 +68,7 @@ export function servingOf(checkup: Checkup): Readiness {
   const { role, findings, servesStale } = checkup
   const bar = findings.find(({ code, keepsClients }) => {
     if (keepsClients) return false
-    const { sheds } = CONDITIONS[code]
+    const { sheds } = OWN_CONDITIONS[code]
     return (
       sheds === 'always' || (role === 'slave' && (sheds === 'replica' || (sheds === 'stale' && !servesStale)))
     )

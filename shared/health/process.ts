@@ -110,7 +110,7 @@ function* reported(where: string, info: Fields, isPrimary: boolean): Problems {
 /** For a process that runs, but could not be asked. */
 export function ofSilence(where: string, failure: Error, isPrimary: boolean): Problem {
   const code = conditionBehind(failure) ?? 'unreachable'
-  const isMinor = severityOf(code, isPrimary) === 'warning'
+  const isMinor = severityOf(CONDITIONS[code], isPrimary) === 'warning'
   const remedy = code === 'unreachable' ? '' : remedyOf(code, where)
   // The tools' own sentence may have it already.
   const facts = remedy === '' ? failure.message : failure.message.replace(` ${remedy}`, '')
@@ -121,11 +121,15 @@ export function ofLongCommand(where: string, isPrimary: boolean): Problem {
   return told(where, { code: 'long-command', detail: 'it answers nobody meanwhile' }, isPrimary)
 }
 
-function told(where: string, { code, detail, isMinor, sparesWrites }: Finding, isPrimary: boolean): Problem {
+function told(
+  where: string,
+  { code, detail, isMinor, sparesWrites }: Omit<Finding, 'code'> & { code: Code },
+  isPrimary: boolean,
+): Problem {
   const { cause } = CONDITIONS[code]
   const facts = `${cause} (${where})${lowerCase(cause) === detail ? '' : `: ${detail}`}.`
   return problem(code, where, facts, {
-    isMinor: severityOf(code, isPrimary, isMinor) === 'warning',
+    isMinor: severityOf(CONDITIONS[code], isPrimary, isMinor) === 'warning',
     sparesWrites,
   })
 }

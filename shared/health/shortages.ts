@@ -4,7 +4,7 @@
  */
 import type { CpuShares, DiskSpace } from '../ports/process.ts'
 import type { Finding } from './checkup.ts'
-import type { Code } from './conditions.ts'
+import type { OwnCode } from './own-conditions.ts'
 import { percent, size } from './words.ts'
 
 type Findings = Generator<Finding, void>
@@ -26,21 +26,21 @@ export function isSameDisk(a: DiskSpace | null, b: DiskSpace | null): boolean {
 }
 
 export class Shortages {
-  private readonly holding = new Set<Code>()
+  private readonly holding = new Set<OwnCode>()
 
-  holds(code: Code, begins: boolean, lasts: boolean): boolean {
+  holds(code: OwnCode, begins: boolean, lasts: boolean): boolean {
     if (begins) this.holding.add(code)
     else if (!lasts) this.holding.delete(code)
     return this.holding.has(code)
   }
 
   /** Whether `share` of a limit has reached `threshold`, and not fallen five points below it since. */
-  isNear(code: Code, share: number, threshold: number): boolean {
+  isNear(code: OwnCode, share: number, threshold: number): boolean {
     return this.holds(code, share >= threshold, share >= threshold - 0.05)
   }
 
   /** @param isSaving a snapshot is being written, and has taken some of its room already */
-  *ofDisk(code: Code, disk: DiskSpace | null | undefined, need: DiskNeed, isSaving = false): Findings {
+  *ofDisk(code: OwnCode, disk: DiskSpace | null | undefined, need: DiskNeed, isSaving = false): Findings {
     if (!disk) return
     const { free, path, total } = disk
     const reserve = Math.min(need.reserve, RESERVE_SHARE * total)

@@ -7,10 +7,10 @@ import {
   type SyncSetSummary,
   unrecoverable,
 } from '../replication/sync-set-summary.ts'
-import { acceptingWith } from './conditions.ts'
 import { keyCount } from './fields.ts'
 import { isBlank } from './listing.ts'
 import { answerOf, infosOf, type Observation } from './observation.ts'
+import { acceptingWith } from './own-conditions.ts'
 import { runsUnseen } from './process.ts'
 import { type Problems, problem } from './verdict.ts'
 import { count, shellWord } from './words.ts'

@@ -45,7 +45,13 @@ interface Particulars {
 export function problem(code: Code, address: string | null, facts: string, given: Particulars = {}): Problem {
   const remedy = given.remedy ?? remedyOf(code, address)
   const message = [facts, remedy].filter(Boolean).join(' ')
-  const found = { severity: severityOf(code, true, given.isMinor), code, address, message, remedy }
+  const found = {
+    severity: severityOf(CONDITIONS[code], true, given.isMinor),
+    code,
+    address,
+    message,
+    remedy,
+  }
   return given.sparesWrites ? { ...found, sparesWrites: true } : found
 }
 

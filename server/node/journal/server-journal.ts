@@ -1,9 +1,9 @@
 /** Attaches the journal to a server: its peers, its conditions and its promotions. */
 
 import { isLoss } from '../../../shared/health/causes.ts'
-import { SERVER_CODES } from '../../../shared/health/conditions.ts'
 import { CAUSES } from '../../../shared/health/failovers.ts'
 import { entryOf } from '../../../shared/health/listing.ts'
+import { SERVER_CODES } from '../../../shared/health/own-conditions.ts'
 import { failoverDraft } from '../../../shared/journal/fingerprint.ts'
 import type { JournalPeer } from '../../../shared/journal/keeper/exchange.ts'
 import { Keeper, TICK_MS } from '../../../shared/journal/keeper/keeper.ts'

@@ -12,7 +12,7 @@ import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import { certificateFindings, expiriesOf } from '../../health/certificates.ts'
-import { CONDITIONS } from '../../health/conditions.ts'
+import { OWN_CONDITIONS } from '../../health/own-conditions.ts'
 import type { Log } from '../../ports/log.ts'
 import type { Certificates } from '../../ports/process.ts'
 import { lazyModule } from '../lazy-module.ts'
@@ -122,7 +122,7 @@ export class Tls {
     clearTimeout(this.reminder)
     if (this.loaded === null) return
     for (const { code, detail } of certificateFindings(this.certificates, Date.now()))
-      this.log.warning(`TLS: ${detail}. ${CONDITIONS[code].remedy}`)
+      this.log.warning(`TLS: ${detail}. ${OWN_CONDITIONS[code].remedy}`)
     const leftMs = (expiriesOf(this.certificates)[0]?.at ?? 0) - Date.now()
     const ms = leftMs > 0 ? Math.min(leftMs + 1000, REMINDER_MS) : REMINDER_MS
     this.reminder = setTimeout(() => this.remind(), ms).unref()
