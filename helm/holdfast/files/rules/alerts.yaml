@@ -712,7 +712,7 @@ groups:
           component: "replication"
         annotations:
           summary: "{{ $labels.job }} goes on with the data of {{ $labels.instance }}"
-          description: "An operator has sent QUORUM ACCEPT-LOSS. Acknowledged writes may be missing."
+          description: "Most members have lost power, or an operator has accepted a loss. Writes may be missing."
           runbook_url: "docs/runbook.md#holdfastlossaccepted"
   - name: "holdfast-sentinel"
     rules:
