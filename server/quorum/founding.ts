@@ -1,6 +1,7 @@
 /**
- * Which servers a sync set can be made of. A primary founds none with servers or sentinels that cannot keep
- * the promise, and turns such replicas away later.
+ * What may keep a primary from founding a sync set; bootstrap.ts and `automatic/` do the founding. A replica
+ * or sentinel that does not know quorum writes could cause a promotion without an election. So a primary
+ * founds no set while it has one, and turns such replicas away later.
  */
 
 import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'

@@ -36,8 +36,8 @@ export const KNOWN_SERVERS = 'known-servers '
 export const MERELY_UP = ' up'
 
 /**
- * Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows another.
- * It begins like a count of servers, which the sentinels of earlier releases skip without a warning.
+ * Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows
+ * another. It begins like a count of servers, which the sentinels of earlier releases skip without a warning.
  */
 export const DOWN_AFTER: string = `${KNOWN_SERVERS}down-after `
 

@@ -42,5 +42,6 @@ export const MODE_UNCONFIRMED = 'NOREPLICAS The mode is not confirmed'
 export function lossOfPower(lostSince: number): string {
   const time = new Date(lostSince * 1000).toISOString().replace('.000', '')
   const which = lostSince === 0 ? 'The last writes before it' : `Writes from ${time} until that stop`
-  return `Most servers have lost power, and have gone on with the latest data that was left. ${which} may be missing.`
+  const what = 'Most servers have lost power, and have gone on with the latest data that was left'
+  return `${what}. ${which} may be missing.`
 }

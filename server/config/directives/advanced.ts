@@ -262,8 +262,8 @@ export const holdfast = [
     kind: oneOf(['auto', 'continue', 'wait']),
     default: 'auto',
     about:
-      'when most members have lost power and all are back: `continue` with the latest data, or `wait` for an ' +
-      'operator; `auto` waits only in a sync set from before 0.7.0',
+      'when most members have lost power and all are back: `continue` with the latest data, or `wait` for ' +
+      'an operator; `auto` waits only in a sync set from before 0.7.0',
   }),
   directive({
     name: 'disk-stall-timeout',

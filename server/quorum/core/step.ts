@@ -17,7 +17,7 @@
  * 6. When a majority has confirmed the first entry, all inherited writes are committed with it (leader.ts).
  *
  * A set is founded without an election. ../bootstrap.ts founds it from the deployment's list of voters,
- * ../automatic without such a list, and `Leadership.acceptLoss` or recovery.ts after a majority has lost data.
+ * ../automatic without such a list, and `Leadership.acceptLoss` or recovery.ts after a loss of data.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
