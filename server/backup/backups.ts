@@ -17,10 +17,10 @@ import { runTask, type Task } from '../scheduler/task.ts'
 import { REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
 import { HeldLog } from './held-log.ts'
-import { Identity } from './identity.ts'
+import { FolderChoice } from './identity.ts'
 import { Lane } from './lane.ts'
 import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
-import { Marker, type MarkerParts, type Member } from './marker.ts'
+import { type LocalBackups, Marker, type MarkerParts } from './marker.ts'
 import { demandedMs } from './reach.ts'
 import type { Peer } from './registration.ts'
 import { claimant } from './slot-claim.ts'
@@ -41,7 +41,7 @@ const KEPT_SHARE = 0.75
 /** A burst, such as one large value, may exceed the buffer until it has not shrunk for this long. */
 const BURST_MS = 2000
 
-interface Parts extends Omit<MarkerParts, 'held' | 'identity'> {
+interface Parts extends Omit<MarkerParts, 'held' | 'folderChoice'> {
   readonly background: Background
 }
 
@@ -52,7 +52,7 @@ interface Ports {
   readonly process: Pick<Process, 'hostName'>
 }
 
-export class Backups implements Member {
+export class Backups implements LocalBackups {
   readonly name: string
   archiver: Archiver | null = null
   progress: Progress | null = null
@@ -89,11 +89,11 @@ export class Backups implements Member {
       store,
       peers: () => this.peers(),
       siteRole: () => parts.quorum.memberState.site && (this.isResting ? 'left' : 'active'),
-      identity: new Identity(server, files, ports.process.hostName, cluster !== null),
+      folderChoice: new FolderChoice(server, files, ports.process.hostName, cluster !== null),
       held: this.held,
       file: new SnapshotFile(server, disk, files, background, replication.wiring.saves.snapshots),
     }
-    if (cluster !== null) cluster.state.myself.backupSuffix = this.parts.identity.suffix
+    if (cluster !== null) cluster.state.myself.backupSuffix = this.parts.folderChoice.suffix
     this.marker = new Marker(this.parts, this)
     this.troubles = new Troubles(server.logger)
     this.name = server.runId.slice(0, 8)
@@ -198,7 +198,7 @@ export class Backups implements Member {
   /** Its folder in the store. */
   get shard(): string | undefined {
     const shard = this.parts.cluster === null ? UNSHARDED : claimant(this.server.metadata)
-    return shard && shard + this.parts.identity.suffix
+    return shard && shard + this.parts.folderChoice.suffix
   }
 
   /** A replica may not have heard of its folder yet. */
@@ -211,7 +211,7 @@ export class Backups implements Member {
       folder: shardId + (backupSuffix ?? ''),
       // Releases up to 0.3.0 tell no suffix. A copy must not take a folder of its original for its own.
       isCertain:
-        slotCount > 0 && (backupSuffix !== null || (hasToldShard && this.parts.identity.suffix === '')),
+        slotCount > 0 && (backupSuffix !== null || (hasToldShard && this.parts.folderChoice.suffix === '')),
     }))
   }
 
@@ -221,7 +221,7 @@ export class Backups implements Member {
     this.isClosed &&= server.shuttingDown
     if (server.loading || this.isClosed) return
     this.followClock()
-    this.parts.identity.renew()
+    this.parts.folderChoice.renew()
     if (server.divergence.command !== null) return this.forget()
     if (this.shard === undefined && this.held.last !== undefined) this.leaveShard()
     if (this.held.spool.isDamaged) this.giveUp()
@@ -247,9 +247,9 @@ export class Backups implements Member {
     // A server that lags may get the other site's last marks when its own is active already.
     if (note.site !== undefined && note.site !== this.server.store.text('deployment-id')) return this.forget()
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
-    const { cluster, identity } = this.parts
+    const { cluster, folderChoice } = this.parts
     if (this.shard !== undefined) this.follow(this.shard, shardOf(this.shard) + suffixOf(note.folder))
-    if (cluster !== null) cluster.state.myself.backupSuffix = identity.suffix
+    if (cluster !== null) cluster.state.myself.backupSuffix = folderChoice.suffix
     const { startedAt } = this.server
     this.hasMissedMarks = false
     this.isMarkOutdated = note.timeMs < startedAt && this.nowMs >= startedAt
@@ -261,9 +261,9 @@ export class Backups implements Member {
 
   /** A primary that follows a detached replica shows that this was its successor, and no copy. */
   private follow(last: string, folder: string): void {
-    const { identity, replication, store, turns } = this.parts
-    const hasLed = identity.role === 'host' && isUnsharded(last)
-    identity.follow(folder, replication.isReplica(), this.held.last && last)
+    const { folderChoice, replication, store, turns } = this.parts
+    const hasLed = folderChoice.role === 'host' && isUnsharded(last)
+    folderChoice.follow(folder, replication.isReplica(), this.held.last && last)
     if (!hasLed || folder === last) return
     const lane = new Lane(store, turns)
     const fact = { timeMs: this.nowMs, kind: 'into', value: folder } as const

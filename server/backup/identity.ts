@@ -38,7 +38,7 @@ function hashOf(text: string): string {
   return hash.toString('hex', 0, 8)
 }
 
-export class Identity {
+export class FolderChoice {
   /** Host, port and directory; `place` is its hash. */
   readonly placeText: string
   readonly place: string

@@ -21,13 +21,13 @@ const INERT_BYTES_MAX = 64 * 1024
 const SET_BACK_MAX_MS = 60_000
 
 export interface MarkerParts
-  extends Pick<ArchiverParts, 'engine' | 'replication' | 'turns' | 'held' | 'identity'> {
+  extends Pick<ArchiverParts, 'engine' | 'replication' | 'turns' | 'held' | 'folderChoice'> {
   readonly quorum: Pick<Quorum, 'state' | 'enforced' | 'memberState' | 'founding'>
   readonly cluster: Cluster | null
 }
 
 /** What the primary knows and does like every other server. */
-export interface Member {
+export interface LocalBackups {
   readonly name: string
   readonly location: string
   readonly shard: string | undefined
@@ -57,7 +57,7 @@ export class Marker {
     markedAt: number
   } | null = null
   private readonly parts: MarkerParts
-  private readonly member: Member
+  private readonly local: LocalBackups
   private readonly server: Server
   private readonly held: HeldLog
   private readonly ownConfig: OwnConfig
@@ -66,9 +66,9 @@ export class Marker {
   private claimedVersion = -1
   private firstLedAt: number | undefined
 
-  constructor(parts: MarkerParts, member: Member) {
+  constructor(parts: MarkerParts, local: LocalBackups) {
     this.parts = parts
-    this.member = member
+    this.local = local
     this.server = parts.engine.server
     this.held = parts.held
     this.ownConfig = new OwnConfig(this.server)
@@ -94,21 +94,21 @@ export class Marker {
     const { facts, myself } = cluster.state
     if (!myself.isPrimary || !facts.migrations.isRecovered || !facts.syncSet.mayTakeEpoch()) return false
     return (
-      this.member.shard !== undefined ||
+      this.local.shard !== undefined ||
       myself.slotCount + keyspace.keys() + cluster.topology.importing.size > 0
     )
   }
 
   lead(): void {
     const { appointment, held, server } = this
-    const { archiver } = this.member
+    const { archiver } = this.local
     const { cluster, turns } = this.parts
     if (mayBeReplaced(server, FIRST_MARK_MS)) return
     const now = turns.nowMs()
     if (this.awaitsReplica(now)) return
-    if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.member.forget()
+    if (this.nowMs < (held.last?.timeMs ?? 0) - SET_BACK_MAX_MS) this.local.forget()
     if (cluster !== null) this.claim(cluster)
-    else if (this.isDetached) this.parts.identity.branch()
+    else if (this.isDetached) this.parts.folderChoice.branch()
     this.ownConfig.log()
     logLimits(server)
     if (this.parts.quorum.memberState.site !== undefined) this.logTerm(0)
@@ -119,19 +119,19 @@ export class Marker {
       markedAt: -Infinity,
     }
     // A mark without progress would make the replicas give up a history that they can continue.
-    if (this.member.hasMissedMarks && this.isElected) {
-      this.member.progress = appointment.reportedProgress
-      if (this.member.progress === null && now - this.tenure.beganAt < FIRST_REPORT_MS) return
+    if (this.local.hasMissedMarks && this.isElected) {
+      this.local.progress = appointment.reportedProgress
+      if (this.local.progress === null && now - this.tenure.beganAt < FIRST_REPORT_MS) return
     }
     const safeUntil = held.safeUntil(server.confirmation.commit.offset)
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
     const overdue = held.offsetAt(this.nowMs - LAG_MAX_MS)
-    const { archived, name, progress } = this.member
+    const { archived, name, progress } = this.local
     // After a recent full sync, only the replicas hold the log that is not archived, and they report late.
     const defers = archived === null && progress !== null && now - this.tenure.beganAt < SILENCE_MS
     appointment.review({ now, archived: defers ? progress.offset : archived, safeUntil, overdue, isBusy })
     if (this.isProgressInDoubt) {
-      if (!defers) this.member.forget()
+      if (!defers) this.local.forget()
       return
     }
     const chosen = appointment.report?.name ?? (defers ? held.last?.archiver : undefined) ?? name
@@ -149,14 +149,14 @@ export class Marker {
   private awaitsReplica(now: number): boolean {
     const { enforced, founding } = this.parts.quorum
     this.firstLedAt ??= now
-    if (enforced || !this.member.hasMissedMarks || now - this.firstLedAt >= DEMOTION_MS) return false
+    if (enforced || !this.local.hasMissedMarks || now - this.firstLedAt >= DEMOTION_MS) return false
     return this.server.confirmation.replicas.size === 0 && (founding.roster.voters?.length ?? 0) > 1
   }
 
   /** It was a replica, and neither a failover nor an election has made it the primary. */
   private get isDetached(): boolean {
-    const { identity, quorum, replication } = this.parts
-    if (identity.role !== 'guest' || quorum.memberState.site !== undefined) return false
+    const { folderChoice, quorum, replication } = this.parts
+    if (folderChoice.role !== 'guest' || quorum.memberState.site !== undefined) return false
     return !replication.isSuccessor && !this.isElected
   }
 
@@ -167,7 +167,7 @@ export class Marker {
 
   /** No server is known to hold the log since then. A mark would say that the history is whole. */
   private get isProgressInDoubt(): boolean {
-    const { archived, isMarkOutdated, progress } = this.member
+    const { archived, isMarkOutdated, progress } = this.local
     if (!isMarkOutdated || progress === null || archived !== null) return false
     return (this.appointment.report?.heldFrom ?? Infinity) > progress.offset
   }
@@ -186,22 +186,23 @@ export class Marker {
     const { confirmation, replicationLog } = this.server
     const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
     const needsQuorum = confirmation.commit.isEnforced
-    const { cluster, identity } = this.parts
+    const { cluster, folderChoice } = this.parts
     // Other deployments may have the folder without a suffix too.
-    const folder = UNSHARDED + (cluster === null ? identity.suffix || identity.ownSuffix : identity.suffix)
+    const folder =
+      UNSHARDED + (cluster === null ? folderChoice.suffix || folderChoice.ownSuffix : folderChoice.suffix)
     const mark: Mark = {
       kind: 'mark',
       timeMs,
       timeline,
       archiver,
       needsQuorum,
-      progress: this.member.progress,
+      progress: this.local.progress,
       folder,
       site: this.parts.quorum.memberState.site && this.server.store.text('deployment-id'),
     }
     replicationLog.appendInert(encodeRequest(recordOfNote(mark)))
     this.parts.replication.wake()
-    this.member.take(mark, replicationLog.end)
+    this.local.take(mark, replicationLog.end)
   }
 
   noteFlush(db: number, keys: number): number {
@@ -218,7 +219,7 @@ export class Marker {
 
   private logTerm(flushMs: number): void {
     const { metadata, store } = this.server
-    const { location, shard } = this.member
+    const { location, shard } = this.local
     const epoch = this.parts.quorum.memberState.site?.record.epoch ?? 0
     const [site, sinceMs] = [store.text('deployment-id'), epoch > 1 ? this.nowMs : 0]
     logTerm(metadata, { epoch, sinceMs, flushMs, site, folder: shard!, location: encodeURI(location) })

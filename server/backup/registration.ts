@@ -3,7 +3,7 @@ import type { Server } from '../engine/server.ts'
 import type { Task } from '../scheduler/task.ts'
 import { type Fact, UNOWNED, valuesOf } from './facts.ts'
 import type { HeldLog } from './held-log.ts'
-import type { Identity } from './identity.ts'
+import type { FolderChoice } from './identity.ts'
 import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { retentionOf } from './reach.ts'
 import type { StoredFolder } from './stored-folder.ts'
@@ -17,7 +17,7 @@ export interface Peer {
 
 export interface Owner {
   readonly held: HeldLog
-  readonly identity: Identity
+  readonly folderChoice: FolderChoice
   peers(): Peer[]
   /** Undefined without a second site. */
   siteRole(): 'active' | 'left' | undefined
@@ -49,16 +49,16 @@ export class Registration {
   /** @throws StoreError */
   *update(): Task {
     const { folder, owner, server } = this
-    const { held, identity } = owner
+    const { held, folderChoice } = owner
     const known = this.known ?? (yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
     // A node of a cluster without `backup.state` may have the files of its shard's folder.
-    const origin = identity.origin === UNSHARDED ? shardOf(folder.name) : identity.origin
+    const origin = folderChoice.origin === UNSHARDED ? shardOf(folder.name) : folderChoice.origin
     if (isUnsharded(folder.name) || suffixOf(folder.name) !== '') {
       const isKin = origin !== null && (isUnsharded(folder.name) || shardOf(origin) === shardOf(folder.name))
       if (isKin && origin !== folder.name) wanted.push(['from', origin])
     } else if (known.length === 0 && (yield* folder.snapshots()).length > 0) wanted.push(['from', UNOWNED])
-    wanted.push(['place', identity.place])
+    wanted.push(['place', folderChoice.place])
     if (folder.name !== UNSHARDED) wanted.push(['retention', `${retentionOf(server)}`])
     for (const peer of owner.peers()) if (peer.isCertain) wanted.push(['with', peer.folder])
     if (server.keyspace.keys() > 0 || held.hasFlushedKeys) wanted.push(['data', 'yes'])
@@ -67,7 +67,7 @@ export class Registration {
       const values = valuesOf(known, kind)
       if (kind === 'retention' || kind === 'site' ? values.at(-1) === value : values.includes(value)) continue
       const fact = { timeMs: Math.max(held.last!.timeMs, Math.floor(server.keyspace.state.now)), kind, value }
-      yield* folder.record(fact, kind === 'place' ? identity.placeText : '')
+      yield* folder.record(fact, kind === 'place' ? folderChoice.placeText : '')
       known.push(fact)
     }
     this.known = known

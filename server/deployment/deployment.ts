@@ -77,7 +77,7 @@ export class Deployment implements Roster {
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)
     this.removal = new Removal(quorum, this)
-    replication.wiring.identity = this.introductions
+    replication.wiring.introducer = this.introductions
     server.authority.exclusion = () => this.exclusion()
     metadata.listen('deployment', () => {
       this.readLogged()

@@ -15,7 +15,7 @@ import { type DeploymentRecord, membersOf } from '../../shared/replication/deplo
 import { word } from '../../shared/replication/schema.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { sameAddress } from '../quorum/sync-set.ts'
-import type { Identity } from '../replication/handshake.ts'
+import type { Introducer } from '../replication/handshake.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 
 interface Own {
@@ -32,7 +32,7 @@ const ASKED_MS = 3000
 const UNFOUNDED = 'UNFOUNDED'
 const ASYNCHRONOUS = 'ASYNCHRONOUS'
 
-export class Introductions implements Identity {
+export class Introductions implements Introducer {
   /** As our primary has said; Redis and earlier releases always serve. */
   isPrimaryServing = true
   private refusedAt = Number.NEGATIVE_INFINITY

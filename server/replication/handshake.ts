@@ -23,15 +23,15 @@ import type { Comparison } from './comparison.ts'
  */
 const ANNOUNCED_VERSION = '9.0.0'
 
-/** See server/deployment. */
-export interface Identity {
+/** Tells the primary which deployment and member this replica is; see server/deployment. */
+export interface Introducer {
   /** The argument of REPLCONF DEPLOYMENT; null without a `deployment-id`. */
   introduction(): string | null
   answered(line: string): void
 }
 
 export interface HandshakeOptions {
-  identity?: Identity | undefined
+  introducer?: Introducer | undefined
   user: string
   password: string
   /** The address that we announce; '' and 0 for none. */
@@ -158,7 +158,7 @@ export class Handshake {
 
   private introduced(text: string): Verdict {
     if (text.startsWith('-NOMASTERLINK')) return this.psync(text)
-    this.options.identity!.answered(text)
+    this.options.introducer!.answered(text)
     return this.next()
   }
 
@@ -217,7 +217,7 @@ export class Handshake {
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])
-    const introduction = options.identity?.introduction()
+    const introduction = options.introducer?.introduction()
     if (introduction) words.push(['deployment', ['REPLCONF', 'deployment', introduction]])
     if (options.comparison) words.push(['history', ['REPLCONF', 'history', options.comparison.range]])
     if (options.accepts !== null) words.push(['info', ['INFO']])

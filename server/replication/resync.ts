@@ -70,7 +70,7 @@ export class Resync {
       replid: history.known ? history.id : '?',
       offset: replicationLog.end + 1,
       comparison: wiring.hasPlace && compares && !failover ? new Comparison(replicationLog) : undefined,
-      identity: wiring.identity,
+      introducer: wiring.introducer,
       metadataDigest: wiring.hasPlace ? server.metadata.digest() : null,
       failover,
       accepts: !failover && guard.watches(address) ? accepts : null,

@@ -22,9 +22,9 @@ import { nameOf } from '../peers/address.ts'
 import { confirmsWrites } from '../quorum/status.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
-import type { Member } from './member.ts'
 import { type Order, OTHER_SNAPSHOT, type Report } from './messages.ts'
 import { hasLeft, logOrder, mayOrder, replicasOf, standbysOf } from './orders.ts'
+import type { Participant } from './participant.ts'
 import type { VerifyParts } from './parts.ts'
 import { Seat } from './seat.ts'
 import { verdictsOf } from './verdicts.ts'
@@ -51,13 +51,13 @@ export class Check {
   /** Set to end it. */
   isSuperseded = false
   private readonly parts: VerifyParts
-  private readonly own: Member
+  private readonly own: Participant
   private readonly history: string
   private round = 0
   private offset = 0
   private interruptions = 0
 
-  constructor(parts: VerifyParts, own: Member, number: number, isAsked: boolean) {
+  constructor(parts: VerifyParts, own: Participant, number: number, isAsked: boolean) {
     this.id = `${parts.server.runId}-${number}`
     this.isAsked = isAsked
     this.parts = parts

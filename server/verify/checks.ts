@@ -12,13 +12,13 @@ import { encodeRequest } from '../../shared/resp/request.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import { Abandoned, Check } from './check.ts'
-import { Member } from './member.ts'
 import { type Order, readOrder, readReport } from './messages.ts'
 import { logOrder, mayOrder, replicasOf } from './orders.ts'
+import { Participant } from './participant.ts'
 import type { VerifyParts } from './parts.ts'
 
 export class Checks {
-  readonly member: Member
+  readonly participant: Participant
   /** Of the last check that this server has led, and when that ended, ms since 1970. */
   status: 'none' | 'equal' | 'different' | 'incomplete' = 'none'
   endedAt = 0
@@ -37,7 +37,7 @@ export class Checks {
 
   constructor(parts: VerifyParts) {
     this.parts = parts
-    this.member = new Member(parts)
+    this.participant = new Participant(parts)
   }
 
   get isRunning(): boolean {
@@ -70,7 +70,9 @@ export class Checks {
     const { link, replicationLog, wiring } = this.parts.replication
     if (order.does === 'repair') wiring.repairOrderedAt = replicationLog.end
     this.isInDoubt = !clearsAll(order)
-    this.member.obey(order, report => link.send(encodeRequest(['REPLCONF', 'ACK', JSON.stringify(report)])))
+    this.participant.obey(order, report =>
+      link.send(encodeRequest(['REPLCONF', 'ACK', JSON.stringify(report)])),
+    )
   }
 
   takeReport(peer: ReplicaPeer, json: string): void {
@@ -118,7 +120,7 @@ export class Checks {
 
   private *run(number: number): Task {
     const { keyspace, logger } = this.parts.server
-    const check = new Check(this.parts, this.member, number, number === this.asked)
+    const check = new Check(this.parts, this.participant, number, number === this.asked)
     this.running = check
     this.isInDoubt = true
     try {
@@ -138,7 +140,7 @@ export class Checks {
       )
     } catch (error) {
       if (!(error instanceof Abandoned)) throw error
-      this.member.stopOwn()
+      this.participant.stopOwn()
       this.status = 'incomplete'
       this.last = { number, result: { failure: error.message } }
       logger.notice(`The comparison of the members' data was given up: ${error.message}.`)

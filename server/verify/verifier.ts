@@ -35,7 +35,7 @@ export class Verifier {
     const { loaded } = this
     const { replication, server } = this.parts
     const now = replication.wiring.now()
-    loaded?.member.tick()
+    loaded?.participant.tick()
     if (this.activeAt === null || loaded?.isRunning) this.activeAt = now
     const interval = server.store.number('verify-interval')
     const seconds = loaded?.isInDoubt === false ? interval : Math.min(interval, SOON_S)
@@ -46,7 +46,7 @@ export class Verifier {
   }
 
   findings(): Finding[] {
-    const difference = this.loaded?.member.difference
+    const difference = this.loaded?.participant.difference
     return difference ? [{ code: 'data-differs', detail: difference.detail }] : []
   }
 }

@@ -37,7 +37,7 @@ const VERBS = {
     reply.integer(Number(node.verifier.checks.isRepairing))
   },
   KEYS({ node, reply }: NodeContext): void {
-    reply.bulkText(node.verifier.loaded?.member.difference?.keys.join(', ') ?? '')
+    reply.bulkText(node.verifier.loaded?.participant.difference?.keys.join(', ') ?? '')
   },
   SENTINELS({ node, reply }: NodeContext): void {
     reply.bulkText(JSON.stringify(node.sentinels()))

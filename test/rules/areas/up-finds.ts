@@ -24,7 +24,7 @@ export const rules: Rule[] = [
   ),
   mend('a server that gets no backup mark repairs its backup.state', /the damage/, [
     'server/backup/backups.ts',
-    'this.parts.identity.renew()',
+    'this.parts.folderChoice.renew()',
     '',
   ]),
   mend('backup.state is saved when a full disk has room again', /the damage/, [

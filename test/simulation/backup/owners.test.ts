@@ -319,7 +319,7 @@ test('the first new primary of a rolling upgrade leaves the folder of 0.3.0 with
   for (const server of servers) server.boot()
   world.runUntil(() => servers[0].node?.backups)
   // Like that release, it has no folder of its own.
-  servers[0].node.backups.parts.identity.ownSuffix = ''
+  servers[0].node.backups.parts.folderChoice.ownSuffix = ''
   world.run(3000)
   expect(folder()).toBe('main')
   ask('FAILOVER')

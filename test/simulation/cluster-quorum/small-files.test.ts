@@ -25,7 +25,7 @@ function scene() {
     const known = [
       idOf(server),
       node.server.host.users.get('shop')?.enabled,
-      node.backups.parts.identity.origin,
+      node.backups.parts.folderChoice.origin,
     ]
     it.heal()
     it.demand(it.a[0], `SET ${KEY} 1`)

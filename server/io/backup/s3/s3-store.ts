@@ -7,8 +7,8 @@ import { type Listed, StoreError } from '../../../backup/store.ts'
 import { type ObjectStore, type StoreOptions, TransientError } from '../object-store.ts'
 import { readCredentials } from '../secret-files.ts'
 import { type HttpAnswer, HttpClient, type HttpRequest, isTransient } from './http-client.ts'
-import { Identity } from './identity.ts'
 import { canonicalTarget, signed } from './signature.ts'
+import { TemporaryCredentials } from './temporary-credentials.ts'
 import { elementsIn, errorCodeIn, textIn } from './xml.ts'
 
 /** The most that S3 takes in one PUT. */
@@ -44,14 +44,14 @@ export class S3Store implements ObjectStore {
   private readonly options: StoreOptions
   private readonly bucket: Bucket
   private readonly http: HttpClient
-  private readonly identity: Identity | null
+  private readonly temporary: TemporaryCredentials | null
 
   /** @param signal ends all requests */
   constructor(options: StoreOptions, signal?: AbortSignal) {
     this.options = options
     this.bucket = bucketOf(options)
     this.http = new HttpClient(signal)
-    this.identity = options.auth.endsWith('-identity') ? new Identity(options, this.http) : null
+    this.temporary = options.auth.endsWith('-identity') ? new TemporaryCredentials(options, this.http) : null
   }
 
   /** Object Lock demands a checksum, and MD5 is the one that all stores know. */
@@ -103,10 +103,10 @@ export class S3Store implements ObjectStore {
     more: Partial<HttpRequest> = {},
     query: Record<string, string> = {},
   ): Promise<Buffer> {
-    const { bucket, identity } = this
+    const { bucket, temporary } = this
     const { credentialsFile, region } = this.options
-    const credentials = identity
-      ? await identity.credentials()
+    const credentials = temporary
+      ? await temporary.credentials()
       : credentialsFile && readCredentials(credentialsFile)
     const url = new URL(bucket.url + canonicalTarget(key, query))
     const plain = { ...more, method, url, headers: { ...more.headers, host: bucket.host } }
@@ -119,7 +119,7 @@ export class S3Store implements ObjectStore {
   }
 
   private failure({ status, body }: HttpAnswer, key: string): StoreError {
-    const { identity, options } = this
+    const { temporary, options } = this
     const { name: bucket, endpoint } = this.bucket
     const code = errorCodeIn(body.toString('utf8', 0, 4096))
     const answered = `${endpoint} answers with status ${status} (${code})`
@@ -129,12 +129,12 @@ export class S3Store implements ObjectStore {
     if (status === 301 || code === 'AuthorizationHeaderMalformed')
       return new StoreError(`The bucket ${bucket} at ${endpoint} is not in the region ${options.region}`)
     if (status !== 401 && status !== 403 && !code.includes('Token')) return new StoreError(answered)
-    const source = identity
+    const source = temporary
       ? `of ${options.auth}`
       : options.credentialsFile && `in ${options.credentialsFile}`
     const whom = source ? `the credentials ${source}` : 'a request without credentials'
     const refusal = `${endpoint} refuses ${whom} for the bucket ${bucket} (${code})`
-    if (code !== 'AccessDenied') identity?.forget()
-    return identity && code === 'ExpiredToken' ? new TransientError(refusal) : new StoreError(refusal)
+    if (code !== 'AccessDenied') temporary?.forget()
+    return temporary && code === 'ExpiredToken' ? new TransientError(refusal) : new StoreError(refusal)
   }
 }

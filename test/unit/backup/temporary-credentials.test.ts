@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest'
 import { openForTool, storeOptions } from '../../../cli/backups/store-access.ts'
-import { stsEndpoint } from '../../../server/io/backup/s3/identity.ts'
 import { S3Store } from '../../../server/io/backup/s3/s3-store.ts'
+import { stsEndpoint } from '../../../server/io/backup/s3/temporary-credentials.ts'
 import { mockHttp, refuse } from './mock-http.ts'
 
 const directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-identity-'))

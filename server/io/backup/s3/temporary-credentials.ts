@@ -73,7 +73,7 @@ const podAgent: Issuer = {
   },
 }
 
-export class Identity {
+export class TemporaryCredentials {
   private readonly options: StoreOptions
   private readonly http: HttpClient
   private held: Credentials | null = null

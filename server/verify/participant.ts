@@ -35,7 +35,7 @@ interface Walk {
   tell(sums: Sums | null, refusal: string | null): void
 }
 
-export class Member {
+export class Participant {
   difference: Difference | null = null
   private readonly parts: VerifyParts
   private readonly wake: () => void
