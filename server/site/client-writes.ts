@@ -25,14 +25,14 @@ interface Write {
 }
 
 export class ClientWrites {
-  /** Selected in the log; -1 while that is unknown. */
+  /** The database that the log has selected; -1 while that is unknown. */
   db = -1
-  /** The chunks of a value began before this part. */
+  /** A large value was logged in chunks, and its first ones lie before this part of the log. */
   lacksChunks = false
   private readonly write: (bytes: Uint8Array) => void
   private readonly chunkLists = new Set<string>()
   private writtenDb = -1
-  /** In the log: the end of the last request, and that of the open transaction's MULTI or -1. */
+  /** Offsets in the log: the end of the last request, and the end of the open transaction's MULTI or -1. */
   private offset: number
   private begunAt = -1
   private readonly held: Write[] = []
@@ -49,7 +49,7 @@ export class ClientWrites {
   /** Takes the log's next request. If that is a write, returns it for `add`. */
   read(request: Args): Words | null {
     this.offset += sizeOf(request)
-    // The record ends the batch, and says where each client's part of it has ended.
+    // A proxy's batch ends with this record, which has the offset at which each client's part has ended.
     if (controlKind(request) === 'proxy')
       for (const offset of offsetsIn(controlBody(request, 'proxy'))) this.writeUpTo(offset)
     if (controlKind(request) === 'metadata') {
@@ -77,7 +77,7 @@ export class ClientWrites {
     else if (offset - begunAt > HELD_BYTES_MAX) this.writeHeld(held.length, true)
   }
 
-  /** As one transaction. A single write needs no MULTI. */
+  /** Writes what is held up to that offset as one transaction. A single write needs no MULTI. */
   private writeUpTo(offset: number): void {
     const count = this.held.findLastIndex(({ end }) => end <= offset) + 1
     this.writeHeld(count, count > 1)

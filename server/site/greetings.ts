@@ -1,7 +1,9 @@
 /**
  * `REPLCONF SITE <JSON>`: the servers of both sites greet each other every second, and at once when one has
- * news. An answer is a greeting too, so one of two servers is enough to keep both informed. One whose
- * login is refused asks with SITE RECORD, because the passwords may have changed while it was away.
+ * news. The answer is a greeting too, so two servers stay informed if either can reach the other.
+ *
+ * A server whose login is refused asks with SITE RECORD instead. The passwords may have changed while it was
+ * away, and it must still learn that its site was replaced.
  */
 
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
@@ -22,7 +24,7 @@ const HEARD_MAX = 256
 export const GREETING_BYTES_MAX: number = 512 * 1024
 const LIMITS = { replyBytes: GREETING_BYTES_MAX, lineBytes: GREETING_BYTES_MAX, requests: 4 }
 
-/** What the core takes for granted, beyond the form. */
+/** Checks what `decide` relies on and the schema cannot express. */
 function isCoherent({ bid, deployment, members, record }: Greeting): boolean {
   const isSound = ({ active, seal, standby }: SiteRecord): boolean =>
     flawOf(active) === null &&
@@ -36,7 +38,7 @@ function isCoherent({ bid, deployment, members, record }: Greeting): boolean {
 
 export interface Heard {
   readonly greeting: Greeting
-  /** Monotonic ms, and the end of our log then. */
+  /** When it arrived (monotonic ms), and where our own log ended then. */
   readonly at: number
   readonly end: number
   isUp: boolean
@@ -51,14 +53,15 @@ interface Greeter {
 }
 
 class GreetingLink extends PeerLink {
-  /** The news that it was last sent. */
+  /** The value of `news` at the last greeting on this link. */
   told = -1
   outcome: 'pending' | 'answered' | 'refused' | 'silent' = 'pending'
 }
 
 export class Greetings {
-  /** By member ID, the oldest first. */
+  /** The last greeting of each server, by member ID, the oldest first. */
   readonly last: Map<string, Heard> = new Map()
+  /** Rises whenever our greeting has changed in a way that the others must hear at once. */
   private news = 0
   private readonly links: LinkPool<GreetingLink>
   private readonly wiring: Wiring
@@ -75,7 +78,7 @@ export class Greetings {
     return [...this.last.values()].filter(({ isUp }) => isUp).map(({ greeting }) => greeting)
   }
 
-  /** Of the last greeting to that address. */
+  /** The outcome of our last greeting to that address. */
   outcomeAt(address: Address): GreetingLink['outcome'] {
     return this.links.to(address).outcome
   }
@@ -86,7 +89,7 @@ export class Greetings {
     return link === undefined ? null : `${nameOf(link.address)}: ${link.failure}`
   }
 
-  /** Sends those that are due. */
+  /** Sends the greetings that are due. */
   send(now: number, hasNews: boolean): void {
     if (hasNews) this.news++
     this.links.tick(now, HEARD_MS, 60 * EVERY_MS)
@@ -106,7 +109,7 @@ export class Greetings {
     }
   }
 
-  /** On a second connection, so that the first keeps the reason of its failure. */
+  /** This uses a second connection, so that the first still shows the refused login as its failure. */
   private askWithoutLogin(link: GreetingLink): void {
     const second = this.links.to(link.address, 1)
     const id = this.own.greeting().record?.id
@@ -119,7 +122,10 @@ export class Greetings {
     this.own.heard()
   }
 
-  /** Returns why it is refused, or null. The host that a request comes from may be a gateway's. */
+  /**
+   * Takes a greeting; returns why it is refused, or null. The sender's host comes from the greeting, from
+   * what we have dialled, or from the record. The address of an incoming connection may be that of a gateway.
+   */
   hear(text: string, dialled = ''): string | null {
     const { last, wiring } = this
     const told = parsed(text, greetingSchema)

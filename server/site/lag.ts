@@ -6,7 +6,7 @@ import type { Lag } from './core/facts.ts'
 import type { Heard } from './greetings.ts'
 
 const SAMPLES_MAX = 2048
-/** When they are too many, samples are kept this share of their age apart. */
+/** When there are too many samples, they are thinned until their distance is this share of their age. */
 const PRECISION = 0.02
 
 export class LagMeter {
@@ -24,7 +24,10 @@ export class LagMeter {
     })
   }
 
-  /** That of a majority of the voters. One without data, or that was never heard, is undefined. */
+  /**
+   * The lag within which a majority of the voters is. A voter is undefined if it has no data or was never
+   * heard.
+   */
   of(voters: readonly (Heard | undefined)[], now: number, end: number): Lag {
     const lags = voters.map(heard => {
       const offset = heard?.greeting.offset ?? 0

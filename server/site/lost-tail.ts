@@ -1,9 +1,10 @@
 /**
- * Keeps what only a deposed server has: its writes after the fork, as a file of commands that any client can
- * send. If the log does not reach back that far, a snapshot of all data is kept instead.
+ * After a forced promotion of the other site, a deposed server may have writes that the new primary never
+ * got. Before a sync destroys them, this saves them as a file of commands that any client can send. If the
+ * log does not reach back to the fork, it saves a snapshot of all data instead.
  *
- * A file has its name only when it is complete, and the name says which writes it has. So one that exists
- * is from an earlier attempt, and stays.
+ * A file gets its name only when it is complete, and the name says which writes it has. So if that name
+ * exists, an earlier attempt has succeeded, and its file is kept.
  */
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -69,7 +70,7 @@ class LostTail {
       this.file?.abandon()
       result = yield* this.keepSnapshot()
     }
-    // An earlier attempt may have failed after the rename.
+    // The earlier attempt may have ended between the rename and the sync of the directory.
     if (path !== undefined) {
       const error = yield* waitFor<Error | null>(resume => files.syncDirectory(files.directory(), resume))
       if (error !== null) result = { error: error.message }
@@ -112,13 +113,13 @@ class LostTail {
   private write(bytes: Uint8Array): void {
     if (this.file === null) {
       this.file = this.disk.create(this.temporary, `${this.stem}.resp`, () => {})
-      // By this a replay knows the writes again, whichever server has kept them.
+      // The title is the same on all servers, so a replay notices if it has applied another server's copy.
       this.write(encodeRequest(['ECHO', this.title]))
     }
     this.file.write(bytes, bytes.length)
   }
 
-  /** The first bytes between two offsets, in `piece`. */
+  /** Reads as much of the log from `from` on as is at hand, up to `to`, into `piece`. */
   private *readLog(from: number, to: number, piece: Uint8Array): Task<Uint8Array> {
     const log = this.quorum.server.replicationLog
     yield* this.pause()
@@ -133,7 +134,10 @@ class LostTail {
     throw new Unreadable()
   }
 
-  /** The log cannot be read backwards, but each incremental file selects its database. */
+  /**
+   * The database that was selected at the fork. The log cannot be read backwards, so this scans the
+   * incremental file from its beginning, where a SELECT is certain.
+   */
   private *dbAtFork(): Task<number> {
     const { onDisk } = this.quorum.server.replicationLog
     const extent = onDisk.extentAt(this.fork)

@@ -6,13 +6,14 @@ import { governs } from '../quorum/sync-set.ts'
 import type { Facts, Greeting } from './core/facts.ts'
 
 export class SiteObserver {
-  /** When the role or the bid last changed, monotonic ms; and the stream that the link was pointed at. */
+  /** When the role or the bid last changed, monotonic ms. */
   roleAt: number
+  /** The replication ID of the primary that we were told to follow; a standby accepts no other stream. */
   followed = ''
   isSure: boolean
   private text: string | undefined
   private record: SiteRecord | null = null
-  /** A place in the log that is not before that record. */
+  /** An offset at or after that record. Once it is synced or committed, so is the record. */
   private loggedBy: { readonly history: string; readonly offset: number } | null = null
   private readonly quorum: Quorum
   private readonly deployment: Deployment
@@ -21,7 +22,7 @@ export class SiteObserver {
     this.quorum = quorum
     this.deployment = deployment
     this.roleAt = quorum.now()
-    // A member that is at work when its site is paired has not been away.
+    // A member that is leading or replicating when its site is first paired cannot have missed a promotion.
     const isAtWork = !quorum.server.loading && (quorum.leader !== null || quorum.replication.linkUp())
     this.isSure = isAtWork && this.set !== null && this.state === undefined
   }
@@ -45,14 +46,14 @@ export class SiteObserver {
     return governs(set) ? set : null
   }
 
-  /** Between commands. */
+  /** Must be called between commands, so that the data matches the end of the log. */
   all(now: number, heard: readonly Greeting[]): Facts {
     const { deployment, logged, quorum } = this
     const { core, leader, memberId, replication, server } = quorum
     const { history, link, wiring } = replication
     const { confirmation, replicationLog: log } = server
     if (this.loggedBy?.history !== history.id) this.loggedBy = { history: history.id, offset: log.end }
-    // The leader of a dissolved set keeps its lease until that is saved.
+    // We check the set too, because the leader of a dissolved set keeps its lease until that change is saved.
     const isLeader = this.set !== null && leader?.hasLease === true && leader.isRecorded
     const isBacking = leader !== null || core.follower.backs !== ''
     const awaitsBytes = ['connecting', 'handshake', 'connected'].includes(link.phase)

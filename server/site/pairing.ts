@@ -1,4 +1,7 @@
-/** What every server has of sites. It loads the rest when its files, a command or a peer mention a second. */
+/**
+ * The small part of sites that every server has. It loads `Site` when its files, a command or a peer first
+ * mention a second site.
+ */
 import type { Objection, Prepared } from '../../shared/config/change.ts'
 import { votersOf } from '../../shared/replication/deployment.ts'
 import type { Deployment } from '../deployment/deployment.ts'
@@ -49,7 +52,10 @@ export class Pairing {
     return this.site
   }
 
-  /** After the state file is read, and before the data. */
+  /**
+   * Runs after the state file is read and before the data is loaded. A server of a site that is not active
+   * starts as a replica, whatever its configuration says.
+   */
   load(): void {
     const { memberState, replication, server } = this.quorum
     const { site } = memberState

@@ -39,7 +39,8 @@ export class SitePerformer {
       case 'stand':
         return quorum.handle({ type: 'stand', ordered: false })
       case 'sync':
-        // Until the next change of the sync set.
+        // The file is synced at each write from now on, until `Quorum.refresh` sets this by the next sync
+        // set.
         server.confirmation.quorumSyncs = true
         return replication.wake()
       case 'keep':
@@ -56,18 +57,20 @@ export class SitePerformer {
     const { state } = action
     if (action.type !== 'note') {
       replication.wiring.onSiteStep()
-      // A replica needs an address. The link stays closed until a primary is heard.
+      // A server that leaves or enters a set becomes a replica, which needs some address. The link stays
+      // closed until we hear of a primary, because `followed` is empty.
       const voters = votersOf(state.record.active)
       const { host, port } = voters.find(({ id }) => id !== quorum.memberId) ?? voters[0]!
       observer.followed = ''
       observer.roleAt = quorum.now()
       replication.follow(host, port)
-      // Without a sync set, what is uncommitted would go to those who wait for it.
+      // Once we have no sync set, nothing holds back uncommitted bytes or the replies that wait for them. So
+      // we disconnect those replicas and clients first.
       replication.primary.dropAll()
       server.reply.spill()
       server.confirmation.commit.giveUp()
     }
-    // A site without a primary has its record from the other.
+    // A site without a primary cannot log its member record, so its servers take that from the site record.
     const isTold = isPassive(state) || action.type !== 'note'
     const deployment = isTold ? recordOfSite(state.bid?.record ?? state.record, site) : undefined
     const entry = action.type === 'enter' ? { set: action.set, hasData: action.hasData, isWhole } : undefined
@@ -93,7 +96,8 @@ export class SitePerformer {
     const { logger } = quorum.server
     if (this.isKeeping) return
     this.isKeeping = true
-    // A replay knows the writes again by this epoch, so a server that returns late must name the same.
+    // The epoch becomes part of the file's title, by which a replay recognises writes that it has applied
+    // before. So a server that learns of the promotion late must use the epoch of that promotion too.
     const { record } = observer.state!
     keepLostWrites(quorum, fork, (fork < 0 ? record : (record.forced ?? record)).epoch, result => {
       if ('error' in result) {

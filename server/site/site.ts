@@ -1,6 +1,7 @@
 /**
- * This server in one of two sites (docs/internals/sites.md): the shell around `decide`. Only servers that
- * have heard of a second site load it (`pairing.ts`).
+ * This server in one of two sites (docs/internals/sites.md). It gathers the facts for `decide`, has the
+ * actions performed, and tells quorum writes and the other servers of the result; `core/facts.ts` explains
+ * the terms. Only servers that have heard of a second site load this code (`pairing.ts`).
  */
 
 import { latin1Bytes } from '../../shared/bytes/text.ts'
@@ -36,9 +37,12 @@ import { type Need, StandbyFeed } from './standby-feed.ts'
 import { type Doubt, holdOf, isUnsure, refusalOf, type SiteStatus, statusOf } from './status.ts'
 import { SyncTurn } from './sync-turn.ts'
 
-/** After its start a server waits this long for all voters of the other site, and then for most. */
+/** After a start, all voters of the other site get this long to answer. Later a majority is enough. */
 const ASKING_MS = 2000
-/** Commits and syncs are polled for a while after each step, because clients wait during a switch. */
+/**
+ * No event tells of a commit or a sync, and clients wait during a switch. So after each step we poll for a
+ * while.
+ */
 const POLL_MS = 4
 const POLLING_MS = 1000
 const STAMP_MS = 1000
@@ -56,11 +60,13 @@ export class Site implements SiteRules {
   private readonly meter = new LagMeter()
   private readonly turn = new SyncTurn()
   private doubt: Doubt = ''
-  /** Monotonic ms: of the first review with the data loaded, and of the last step. */
+  /** Monotonic ms: when the first review with loaded data ran, and when the last action was taken. */
   private startedAt = -1
   private steppedAt = 0
   private isDue = false
-  /** What the other servers and the sentinels were last told of. */
+  /**
+   * Summaries of what we have last told the other servers and the sentinels. A difference is news for them.
+   */
   private told = { servers: '', sentinels: '' }
   /** The last lag that a primary has measured. */
   private measured: { readonly lag: Lag; readonly at: number } | null = null
@@ -81,7 +87,8 @@ export class Site implements SiteRules {
   }
 
   facts(now: number = this.quorum.now()): Facts {
-    // After QUORUM LEAVE, the last greetings would bring the server back.
+    // After QUORUM LEAVE we ignore greetings. Otherwise this server would learn the record that it has just
+    // dropped.
     const hasLeft = this.observer.state === undefined && this.quorum.server.settings.quorumWrites === 'no'
     return this.observer.all(now, hasLeft ? [] : this.greetings.current(now))
   }
@@ -96,14 +103,17 @@ export class Site implements SiteRules {
     return holdOf(this.observer, this.doubt, this.quorum.replication.isReplica())
   }
 
-  /** A crash must not bring back a member that has the other site's data, so the role is saved first. */
+  /**
+   * A server accepts the other site's stream only once its role of standby is on disk. Otherwise a crash
+   * would bring it back as a voter of its former sync set, but with the other site's data.
+   */
   get stream(): string | undefined {
     const { saved, state } = this.quorum.core.ctx
     const isStandby = saved.site?.role === 'standby' && state.site?.role === 'standby'
     return (isStandby && this.observer.followed) || undefined
   }
 
-  /** What the resume tokens of proxies call the sync set, while one governs. */
+  /** The name of the sync set in the resume tokens of proxies. Only for a server that has a sync set. */
   get tokenSet(): string {
     return charterOf(this.observer).ticket
   }
@@ -152,7 +162,8 @@ export class Site implements SiteRules {
     if (outcome === null || typeof outcome === 'string') return outcome
     checkInvariants(facts, outcome)
     this.performer.perform(outcome, facts)
-    // Whoever promotes a site answers for the other.
+    // An operator who promotes this site vouches that the other is not serving, so we need not ask that any
+    // more.
     const epoch = outcome.type === 'log' ? outcome.record.epoch : 0
     this.observer.isSure ||= outcome.type === 'enter' || epoch > (latestOf(facts)?.epoch ?? 0)
     this.steppedAt = this.quorum.now()
@@ -160,7 +171,10 @@ export class Site implements SiteRules {
     return null
   }
 
-  /** The error for QUORUM ACCEPT-LOSS, or null. The standby would give up the better copy for ours. */
+  /**
+   * The error for QUORUM ACCEPT-LOSS, or null. If the standby has later data than we do and we went on with
+   * ours, its next sync would destroy the better copy.
+   */
   refuseLoss(): string | null {
     const facts = this.facts()
     const { epoch, standby } = facts.state!.record
@@ -181,6 +195,7 @@ export class Site implements SiteRules {
     return refuseFounding(facts, acceptsLoss, this.asking(facts, isLate))
   }
 
+  /** After the actions: updates all that follows from the facts, and spreads any news. */
   private conclude(facts: Facts, now: number): void {
     const { observer, quorum } = this
     const { replication, server } = quorum
@@ -193,7 +208,8 @@ export class Site implements SiteRules {
     this.refusal = refusalOf(facts)
     this.objection = state?.bid && !hasDataFor(facts, state.bid) ? "it lacks the site's latest data" : null
     this.turn.review(state?.role === 'standby' && primary !== undefined && this.mayNeedTurn, now)
-    // What expires before the promotion is logged would not count as changed since.
+    // A replay of lost writes skips the keys that have changed since the promotion was logged. A key that
+    // expired just before that would not count as changed, so a candidate expires none.
     server.pauses.keepKeys(state?.role === 'candidate')
     this.meter.sample(now, end)
     this.feed.review(this.needs(facts), this.isSealed)
@@ -239,7 +255,10 @@ export class Site implements SiteRules {
     return { isOver: isLate || !outcomes.includes('pending'), isRefused: outcomes.includes('refused') }
   }
 
-  /** Logs the time of the last write, for whoever has to decide about a forced promotion. */
+  /**
+   * Logs the time of the last write once a second. An operator who considers a forced promotion can then see
+   * on the standby how old its data is.
+   */
   private stampWrites({ mayAppend, state }: Facts, now: number): void {
     const { quorum, writes } = this
     const { server } = quorum
@@ -260,6 +279,7 @@ export class Site implements SiteRules {
 
   // The other servers ---------------------------------------------------------------------------------------
 
+  /** Whether a full sync may have to remove our keys from memory; see `SyncTurn`. */
   private get mayNeedTurn(): boolean {
     const { replication, server } = this.quorum
     const { former, phase, waitsForDisk } = replication.link
@@ -274,9 +294,11 @@ export class Site implements SiteRules {
     return site?.role !== 'standby' || this.turn.isOurs(id, peers, now)
   }
 
+  /** The servers that we greet. */
   private others(): DeploymentMember[] {
     const { deployment, id, site } = this.quorum.memberState
-    // Nobody greets a replica that is not listed yet, and it must not miss a switch.
+    // Nobody greets a replica that is not in the member record yet, so it would miss a switch. It therefore
+    // takes the record from its log, and greets first.
     const record = site?.record ?? (this.quorum.replication.isReplica() ? latestOf(this.observer) : null)
     if (record === null) return []
     const { active, standby } = record
@@ -310,7 +332,10 @@ export class Site implements SiteRules {
     }
   }
 
-  /** For one who has no login, but knows the random ID of the record; else null. */
+  /**
+   * The answer to SITE RECORD, which needs no login: the record's random ID serves as the secret. Null for a
+   * wrong ID.
+   */
   briefGreeting(id: string): Greeting | null {
     if (id !== this.observer.state?.record.id) return null
     const { bid, deployment, from, record, role } = this.greeting()
@@ -318,7 +343,10 @@ export class Site implements SiteRules {
     return { bid, deployment, from, record, role, ...blank }
   }
 
-  /** What these servers of the standby have last said, where their offsets are those of our log. */
+  /**
+   * The last greeting of each of these servers of the standby. It is undefined if its offset says nothing
+   * about our log: the server is loading, is empty, or still has the log from before a forced promotion.
+   */
   private progressOf(servers: readonly DeploymentMember[]): (Heard | undefined)[] {
     return servers.map(({ id = '' }) => {
       const heard = this.greetings.last.get(id)
@@ -333,21 +361,26 @@ export class Site implements SiteRules {
     return this.meter.of(this.progressOf(standby === null ? [] : votersOf(standby)), now, end)
   }
 
-  /** The primary's silence adds to it. */
+  /**
+   * The standby's lag as the primary has last reported it, plus the time since then if it has fallen silent.
+   */
   get lag(): Lag {
     const { lag, at } = this.measured ?? { lag: { ms: 0, bytes: 0 }, at: this.startedAt }
     const silentMs = at < 0 ? 0 : Math.round(this.quorum.now() - at)
     return silentMs < HEARD_MS ? lag : { ...lag, ms: lag.ms + silentMs }
   }
 
-  /** Who may ask for old log: the standby's servers, or we ourselves, for the file of lost writes. */
+  /**
+   * The old log that our files must keep: what the standby's servers lack or, on a deposed server, all of it
+   * until the lost writes are saved.
+   */
   private needs({ state }: Facts): Need[] {
     if (state?.role === 'deposed' && state.lost === undefined) return [{ offset: -1, isFollowing: false }]
     if (state?.role !== 'active' || state.record.standby === null) return []
     return this.progressOf(membersOf(state.record.standby, 'server')).map(heard => {
       const { isLinkUp = false, offset = -1 } = heard?.greeting ?? {}
       const isUp = heard?.isUp === true
-      // One that answers and has no stream may be in a full sync.
+      // A server that is up but has no link may be in a full sync, from an offset that we do not know.
       return { offset: isUp && !isLinkUp ? -1 : offset, isFollowing: isUp && isLinkUp }
     })
   }

@@ -1,6 +1,7 @@
 /**
- * Keeps a standby that is slow, far or away from costing the active site anything but disk. What it lacks
- * stays in the incremental files and is sent from there, and a current one gets the log in batches.
+ * Sends the log to the standby so that a slow, distant or absent one costs the active site only disk space.
+ * What it lacks stays in the incremental parts of the append only file, and is sent from there. A standby
+ * that is up to date gets the log in batches.
  */
 import type { Quorum } from '../quorum/quorum.ts'
 import { DiskFeed } from '../replication/disk-feed.ts'
@@ -69,11 +70,13 @@ export class StandbyFeed implements Standbys {
     })
   }
 
+  /** Whether the files have more than `bytes` of log that this server lacks. */
   isFar({ offset }: ReplicaPeer, bytes: number = MEMORY_MAX / 2): boolean {
     const { onDisk } = this.quorum.server.replicationLog
     return offset >= onDisk.start && onDisk.end - offset > bytes
   }
 
+  /** Moves a server that lags to the files. Returns whether it should be sent more now. */
   prepare(peer: ReplicaPeer): boolean {
     const { replication, server } = this.quorum
     const log = server.replicationLog
@@ -87,7 +90,9 @@ export class StandbyFeed implements Standbys {
     return this.isTimeFor(peer)
   }
 
-  /** After a quiet time a write leaves at once. */
+  /**
+   * Whether the last batch is old enough, so a lone write leaves at once. If not, sets a timer for the next.
+   */
   private isTimeFor(peer: ReplicaPeer): boolean {
     const { replication, world } = this.quorum
     if (replication.wiring.now() - peer.fedAt >= BATCH_MS) return true

@@ -1,7 +1,7 @@
 /**
- * The full sync of a standby. Its payload goes to the local disk first, and each server reads that at its own
- * pace: a walk that waited for another site would hold up saves and the members' syncs, and keep old values
- * in memory. If the disk cannot take it, `FullSync` sends the payload directly.
+ * The full sync of a standby. The RDB payload goes to the local disk first, and each server reads that file
+ * at its own pace. A snapshot that waited for a distant site would hold up saves and the full syncs of our
+ * own members, and keep old values in memory. If the disk has no room, `FullSync` sends the payload directly.
  */
 import { crc32 } from '../../shared/bytes/crc32.ts'
 import { attempt } from '../../shared/disk/attempt.ts'
@@ -23,7 +23,7 @@ interface Payload {
   readonly image: ImageFile
   readonly offset: number
   readonly beganAt: number
-  /** Once it is complete. It has no name, and so ends with the process. */
+  /** Null until the payload is complete. The file is unlinked, so it disappears with the process. */
   file: OpenFile | null
 }
 
@@ -59,7 +59,7 @@ export class StandbySync implements Walker {
     for (const ending of ['', '.part']) attempt(() => files.removeNow(this.path + ending))
   }
 
-  /** How much of a payload is written, while the standby waits for it. */
+  /** The number of keys in the payload so far, while it is being written. */
   get preparedKeys(): number | undefined {
     return this.payload?.file === null ? this.payload.image.written : undefined
   }
@@ -99,7 +99,7 @@ export class StandbySync implements Walker {
     }
   }
 
-  /** Nothing else tells of the end of `rdb-key-save-delay`. */
+  /** Continues the snapshot when `rdb-key-save-delay` has passed, since no event tells of that. */
   private resume(image: ImageFile): void {
     if (image.snapshot.delay !== null && image.delayUs === 0) this.walk()
   }

@@ -17,7 +17,10 @@ import { isContested } from './core/learning.ts'
 import { followersOf } from './core/orders.ts'
 import type { Greetings } from './greetings.ts'
 
-/** Whether a server of the active site has yet to learn that it may serve. Only a primary is `unanswered`. */
+/**
+ * After a start, a server of the active site is `asking` until it knows that the other site was not promoted.
+ * A primary that has waited for that in vain is `unanswered`.
+ */
 export type Doubt = '' | 'asking' | 'unanswered'
 
 export interface SiteStatus {
@@ -54,11 +57,15 @@ const CONTESTED =
 
 type Standing = Pick<Facts, 'isSure' | 'logged' | 'set' | 'state'>
 
+/** Whether this server must still learn that the other site was not promoted; see `hasCertainty`. */
 export function isUnsure(facts: Standing): boolean {
   return !facts.isSure && !isPassive(facts.state) && Boolean(latestOf(facts)?.standby)
 }
 
-/** See `SiteRules`. The standby may serve from the moment of the seal, so even a read could be stale. */
+/**
+ * Why requests must wait, or null. After a seal even reads wait: the standby may serve from that moment, so a
+ * read here could miss one of its writes.
+ */
 export function holdOf(facts: Standing, doubt: Doubt, isReplica: boolean): string | null {
   const { set, state } = facts
   if (isUnsure(facts)) return doubt === 'unanswered' ? UNANSWERED : ASKING
@@ -70,7 +77,7 @@ export function holdOf(facts: Standing, doubt: Doubt, isReplica: boolean): strin
   return seal === undefined ? null : SEALED
 }
 
-/** See `SiteRules`. */
+/** Why a server of a site that is not active refuses requests for data, or null. */
 export function refusalOf(facts: Facts): string | null {
   const { state } = facts
   if (state === undefined || !isPassive(state)) return null
@@ -80,6 +87,8 @@ export function refusalOf(facts: Facts): string | null {
   if (state.role === 'deposed')
     return `this site has stopped, because ${active.id} has taken over. See "holdfast site status"`
   if (state.role === 'detached') return `this site no longer follows ${active.id}. See "holdfast site status"`
+  // A standby serves no data that it still has from its own time as the active site, or from before a forced
+  // promotion. That may hold writes which the active site has never had.
   const mayBeUncommitted = facts.logged?.active.id === facts.site
   const isOfOldLog = facts.logged?.forced?.branches !== forced?.branches
   if (rankOf(facts)[0] > 0 && !mayBeUncommitted && !isOfOldLog) return null
@@ -118,7 +127,7 @@ function troubleOf(
   const other = record.active.id === facts.site ? record.standby : record.active
   const isSilent = other !== null && serversOf(facts, other.id).length === 0
   if (isContested(facts)) return CONTESTED
-  // No other role needs the other site.
+  // Only an active site and a standby depend on the other site, so only they report its silence.
   if (facts.state!.role !== 'active' && facts.state!.role !== 'standby') return hold
   if (doubt !== 'unanswered' && (hold !== null || !isSilent)) return hold ?? refusalOf(facts)
   const why = other && greetings.failureOf(votersOf(other))

@@ -1,11 +1,11 @@
 /**
- * The servers of a standby take turns at full syncs for which their keys must leave the memory, so that the
- * others can be promoted at once. Each claims the turn in its greetings, and the lowest ID gets it. No data
- * depends on this, because the files keep it.
+ * A full sync may have to remove a server's keys from memory first. If all servers of a standby did that at
+ * once, none could be promoted quickly, so they take turns. Each claims the turn in its greetings, and the
+ * lowest ID gets it. Safety does not depend on this, because the old data stays in the files.
  */
 import type { Greeting } from './core/facts.ts'
 
-/** By then the others have answered the greeting with our claim. */
+/** After this time the others have answered our claim, so we know of theirs. */
 const ANSWERED_MS = 200
 /** A server that never finishes must not keep the others from following. */
 const WAIT_MS_MAX = 10 * 60_000

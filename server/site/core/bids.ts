@@ -1,6 +1,7 @@
 /**
- * How a site becomes the active one: its servers enter a sync set that nobody has led yet, and hold an
- * ordinary election. So that needs a majority, takes the longest log, and survives any minority's crash.
+ * How a site becomes the active one. Its servers enter a new sync set that nobody has led yet, and hold an
+ * ordinary election there. So a takeover needs a majority, picks the longest log, and survives the crash of
+ * any minority. `facts.ts` explains the terms.
  */
 
 import { type DeploymentRecord, membersOf, votersOf } from '../../../shared/replication/deployment.ts'
@@ -16,14 +17,14 @@ import { leaving, roleIn } from './learning.ts'
 const TURN_MS = 200
 /** A server that is drained, or has the priority 0, stands only if no other has done so by then. */
 const LAST_RESORT_MS = 1500
-/** By then the servers that are up have entered a bid, and have begun its election. */
+/** This long after a bid was made, the servers that are up have entered it and begun its election. */
 export const BID_MS = 3000
 
 export function foundersOf(deployment: DeploymentRecord): Member[] {
   return votersOf(deployment).map(({ id, host, port }, i) => ({ id: id ?? String(i), host, port }))
 }
 
-/** All servers of the standby derive the same from the seal. */
+/** The bid of a planned switch. It follows from the sealed record alone, so all servers make the same one. */
 export function plannedBid(sealed: SiteRecord): Bid {
   const { active, epoch, seal, standby, version } = sealed
   const next = { epoch: epoch + 1, version: version + 1, active: standby!, standby: active }
@@ -38,14 +39,19 @@ export function hasDataFor(facts: Facts, bid: Bid): boolean {
   return compareRanks(rankOf(facts), bid.rank) >= 0
 }
 
-/** A server that has left a set has forgotten its promises there. A deposed one keeps its writes first. */
+/**
+ * A server never returns to a set that it has left: it has forgotten its votes there, and could vote twice in
+ * one epoch. A deposed server must first save the writes that only it has, since the winner's log replaces
+ * them.
+ */
 export function mayEnter(state: SiteState, bid: Bid): boolean {
   const isKeeping = state.role === 'deposed' && state.lost === undefined
   return state.role !== 'active' && !isKeeping && !state.left.includes(bid.record.charter.origin)
 }
 
 export function enter(facts: Facts, bid: Bid): Action {
-  // A deposed site that is promoted again has those writes, and a replay would double them.
+  // If a deposed site is promoted again, its "lost" writes are part of the active data once more. We forget
+  // their file, because replaying it would apply them twice.
   const lost = ['deposed', 'detached'].includes(facts.state!.role) ? '' : facts.state!.lost
   const state: SiteState = { ...leaving(facts, facts.state!), role: 'candidate', bid, lost }
   return { type: 'enter', state, set: firstSet(bid), hasData: hasDataFor(facts, bid) }
@@ -57,11 +63,12 @@ function firstSet({ members, record }: Bid): SyncSet {
   return { id: origin, origin, generation, mode, leaseMs, members, ...unled }
 }
 
-/** A forced promotion that another server of our site has entered, and that goes before our bid. */
+/** A forced bid that another server of our site has entered, and that we should prefer to our own, if any. */
 export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
   const isBetter = ({ record }: Bid): boolean => {
     if (state.bid === undefined || record.epoch > state.bid.record.epoch) return true
-    // Two commands at once. A set that has had a leader has a majority, and stays.
+    // Two operators have promoted different servers at once, and the greater origin wins. But a set that has
+    // elected a leader has had a majority, so nobody leaves it for that reason.
     return facts.set!.leader === '' && compareEpochs(record, state.bid.record) > 0
   }
   return serversOf(facts, facts.site)
@@ -70,25 +77,31 @@ export function betterBid(facts: Facts, state: SiteState): Bid | undefined {
     .sort((a, b) => compareEpochs(b.record, a.record))[0]
 }
 
-/** Each member has lost all data, or has left. The site must follow again before it can be promoted. */
+/**
+ * Whether a forced bid can never win, because each of its members has lost its data or has left. A candidate
+ * does not replicate, so without giving up it could neither lead nor get data again.
+ */
 function isHopeless(facts: Facts, bid: Bid): boolean {
   if (!isForced(bid.record) || facts.roleMs <= BID_MS || isSameEpoch(facts.logged, bid.record)) return false
   if (rankOf(facts)[0] > 0 && isAmong(bid.members, facts.self)) return false
   const peers = serversOf(facts, facts.site)
   const unheard = membersOf(bid.record.active, 'server').filter(each => !isHeardIn(peers, each))
-  // One is this server, which may know neither its former ID nor its address.
+  // A silent server may still have data. One of the unheard is this server, which cannot always tell its own
+  // entry after it has lost its disk.
   if (unheard.length > 1) return false
-  // A deposed member enters when it has saved its writes.
+  // A deposed server counts too, because it will enter the bid once it has saved its own writes.
   const willing = peers.filter(each => each.bid !== undefined || each.role === 'deposed')
   return !willing.some(({ from, rank }) => rank[0] > 0 && isAmong(bid.members, from))
 }
 
+/** A candidate's next step: it stands for election in its turn, and as the leader logs the bid's record. */
 export function campaign(facts: Facts, state: SiteState, bid: Bid): Action | null {
   const { isIdle, isIntact, isLeader, isWhole, logged, mayAppend, roleMs, set } = facts
   if (isHopeless(facts, bid))
     return { type: 'leave', state: { ...leaving(facts, state), role: roleIn(state.record, facts.site) } }
   const hasData = hasDataFor(facts, bid)
-  // It has confirmed nothing in this set, so a loss of power cannot have cost it anything that counts.
+  // After a loss of power a member normally gives up its vote, because it may have lost writes that it
+  // confirmed. A set that has never had a leader has confirmed none, so we enter it anew, with a vote.
   if (set!.leader === '' && !isIntact && isWhole) return { type: 'enter', state, set: set!, hasData }
   if (isLeader && mayAppend && !isSameEpoch(logged, bid.record))
     return { type: 'log', record: isForced(bid.record) ? forcedHere(facts, bid.record) : bid.record }
@@ -103,7 +116,10 @@ function turnOf({ priority, self }: Facts, { members, record }: Bid): number {
   return turn * TURN_MS + (isDrained || priority === 0 ? LAST_RESORT_MS : 0)
 }
 
-/** The other site finds its lost writes by these branches. */
+/**
+ * Marks the record as a forced promotion of this site, and adds the replication IDs and offsets of our log.
+ * From those, the servers of the other site compute where their logs have forked from ours.
+ */
 export function forcedHere({ branches, end, site }: Facts, record: SiteRecord): SiteRecord {
   return { ...record, forced: { epoch: record.epoch, site, branches: printBranches(upTo(branches, end)) } }
 }

@@ -1,6 +1,7 @@
 /**
- * What a server does next about its site (docs/internals/sites.md). It is a function of the saved state, the
- * data and the last greetings, and of no event. So a restart at any point resumes where it was.
+ * What a server does next about its site (docs/internals/sites.md; `facts.ts` explains the terms). The
+ * decision depends on the saved state, the data and the last greetings, and on no event. So a server that
+ * restarts at any point goes on where it was.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -40,7 +41,8 @@ function next(facts: Facts): Action | null {
   if (isMisledFounder(facts)) return { type: 'forget' }
   if (state.role === 'active') {
     if (state.record.standby === null) return set === null ? follow(facts) : null
-    // Sentinels that have heard of the other site's epoch order no election.
+    // Only a leader of our set can settle the contest. Sentinels that have heard of the other site's
+    // promotion order no more elections here, so an idle member begins one itself.
     if (facts.isIdle && isContested(facts)) return { type: 'stand' }
     return set === null ? follow(facts) : maintain(facts, state.record)
   }
@@ -67,21 +69,32 @@ export function checkInvariants(facts: Facts, action: Action): void {
   assert(role !== 'active' || record.active.id === site, 'a site is active only by a committed record')
 }
 
-/** A founding counts as a forced promotion. So the old standby keeps its data, and waits for its operator. */
+/**
+ * This site has lost all disks and was founded again, and its old standby still waits for the former
+ * deployment. The new primary logs the standby's record as a forced promotion of this site. The standby is
+ * then deposed and keeps its data for the operator, instead of being overwritten by a full sync.
+ */
 function succeed(facts: Facts): Action | null {
   const { deployment: active, isLeader, mayAppend } = facts
   const last = isLeader && mayAppend && latestOf(facts) === null ? orphanedRecord(facts) : undefined
   return last && active ? overrule(facts, { ...last, active }, charterOf(facts)) : null
 }
 
-/** The primary goes on by force. It skips an epoch, because the standby may have begun the next. */
+/**
+ * Logs a forced promotion of the site that is active already, which also lifts a seal. It skips an epoch,
+ * because the standby may have seen that seal and begun the next one, and this record must outrank that.
+ */
 export function overrule(facts: Facts, last: SiteRecord, charter: SiteRecord['charter']): Action {
   const { epoch, version } = last
   const record = { ...last, epoch: epoch + 2, version: version + 1, charter, seal: undefined }
   return { type: 'log', record: forcedHere(facts, record) }
 }
 
-/** A candidate takes no more of the stream, so the seal must first be safe from a loss of power. */
+/**
+ * On a standby: begins the election of a planned switch, once our log has reached the seal. The seal must be
+ * on disk first. A candidate no longer replicates, so if a loss of power took the seal, it could neither get
+ * it again nor win without it.
+ */
 function takeOver(facts: Facts, state: SiteState): Action | null {
   if (state.record.seal === undefined) return null
   const bid = plannedBid(state.record)
@@ -89,6 +102,7 @@ function takeOver(facts: Facts, state: SiteState): Action | null {
   return facts.isSynced ? enter(facts, bid) : { type: 'sync' }
 }
 
+/** Points this server at the active site's primary, unless it replicates from there already. */
 function follow(facts: Facts): Action | null {
   const { end, link, state } = facts
   const primary = primaryOf(facts)
@@ -99,7 +113,10 @@ function follow(facts: Facts): Action | null {
   return isThere && !isStuck ? null : { type: 'follow', address: primary.from, replid }
 }
 
-/** A site that has served waits for its operator. A straggler of the other one need not. */
+/**
+ * On a deposed server: first saves the writes that only it has. If its site has served clients, it then waits
+ * for the operator's SITE REJOIN. A server that has merely missed a promotion rejoins by itself.
+ */
 function withdraw(facts: Facts, state: SiteState): Action | null {
   const { logged, site } = facts
   const { lost, record } = state
@@ -110,7 +127,10 @@ function withdraw(facts: Facts, state: SiteState): Action | null {
   return rejoins || role === 'detached' ? { type: 'leave', state: { ...state, role } } : null
 }
 
-/** The primary keeps both sites' members current, and logs a record again that an accepted loss has cost. */
+/**
+ * On the active primary: logs a new site record when the members of either site or our sync set have changed.
+ * It also logs the known record again if the data lacks it, as it may after QUORUM ACCEPT-LOSS.
+ */
 function maintain(facts: Facts, known: SiteRecord): Action | null {
   const { deployment, isCommitted, isLeader, logged, mayAppend, set } = facts
   if (!isLeader || set!.origin !== known.charter.origin) return null
@@ -134,13 +154,19 @@ function maintain(facts: Facts, known: SiteRecord): Action | null {
   return { type: 'log', record: { ...record, ...changes } }
 }
 
-/** A site's changes of its members are not undone with its lost writes: a removed server may be gone. */
+/**
+ * Takes over the changes that the standby made to its members while it was active. They must outlast the loss
+ * of its last writes, because a server that it has removed may no longer exist.
+ */
 function withOwnChanges(kept: DeploymentRecord, { members }: Greeting): DeploymentRecord {
   if (!overrides(members, kept)) return kept
   return isLater(members!, kept) ? members! : { ...members!, version: kept.version + 1 }
 }
 
-/** Describes the present sync set. */
+/**
+ * The charter of our present sync set. Its ticket, and so the proxies' resume tokens, lasts for one
+ * generation.
+ */
 export function charterOf(facts: Pick<Facts, 'logged' | 'set' | 'state'>): SiteRecord['charter'] {
   const { generation, id, leaseMs, mode, origin } = facts.set!
   const last = latestOf(facts)?.charter

@@ -1,4 +1,18 @@
-/** What goes into the decisions about sites, what comes out, and the plain conclusions from it. */
+/**
+ * The inputs and outputs of `decide`, and small conclusions from the inputs. These terms recur in this
+ * folder:
+ * - The *site record* says which of two deployments is active in a *site epoch*. It is an entry of the
+ *   replicated log, like a change of configuration in Raft.
+ * - A *greeting* is the heartbeat that each server sends to the servers of both sites. It carries the latest
+ *   site record that the sender knows to be committed.
+ * - A *sync set* is the Raft group of the active site. Its *origin* is a random ID that the groups which
+ *   succeed it keep, and a *charter* has the parameters of the first group of a site epoch.
+ * - A *seal* in the record says that the active site has stopped for a planned switch.
+ * - A *bid* is a site's attempt to become active: a new sync set, and the record that its first leader will
+ *   log.
+ * - A *rank* says how recent a log is. It is compared before the offset, as Raft compares terms before
+ *   indexes.
+ */
 
 import {
   DEPLOYMENT_ID,
@@ -36,12 +50,13 @@ import { type Member, type SyncSet, sameAddress } from '../../quorum/sync-set.ts
 const lag = record({ ms: count, bytes: count })
 export interface Lag extends Infer<typeof lag> {}
 
+/** What the primary of the active site adds to its greetings, so that the standby can find and follow it. */
 const lead = record({
   generation: count,
   epoch: count,
   replid: id,
   lag,
-  /** While it writes a snapshot for the standby. */
+  /** The number of keys written so far, while the primary prepares a full sync for the standby. */
   preparedKeys: optional(count),
 })
 type Lead = Infer<typeof lead>
@@ -55,74 +70,86 @@ export const greeting = record({
   bid: optional(bid),
   /** See `unknownMembers`. */
   members: optional(deploymentRecord),
-  /** While it loads, or refuses our login, only the record and the bid count. */
+  /** The sender is loading, or has answered without our login. Only `record` and `bid` mean anything then. */
   isLoading: flag,
   /** See `Facts`. */
   isSure: flag,
   rank,
-  /** The end of its log; of the primary, the commit offset. */
+  /** The end of the sender's log. The active primary sends its commit offset instead. */
   offset: count,
   isLinkUp: flag,
   /** See `SyncTurn`. */
   claimsTurn: optional(flag),
-  /** Only of the active site's primary. */
+  /** Only the primary of the active site sends this. */
   lead: optional(lead),
 })
 export interface Greeting extends Infer<typeof greeting> {}
 
 export interface Facts {
-  /** `deployment-id`, and that deployment's record; on a primary only once that is confirmed. */
+  /** This server's `deployment-id`. */
   readonly site: string
+  /** The member record of this site. A primary has null here until that record is committed. */
   readonly deployment: DeploymentRecord | null
-  /** That record, confirmed or not, is the first of a founding, and lists this server. */
+  /**
+   * Whether the member record, committed or not, is the first version of a deployment and lists this server.
+   */
   readonly isFounder: boolean
   readonly self: Member
   readonly state: SiteState | undefined
-  /** For how long it has had its role and its bid. */
+  /** For how long this server has had its present role and bid. */
   readonly roleMs: number
-  /** Since its start it has learned that the other site had not taken over unheard. */
+  /** Whether it has learned since its start that the other site was not promoted while it was down. */
   readonly isSure: boolean
   /** The last greetings of the servers that are up. */
   readonly heard: readonly Greeting[]
 
-  /** The record in the data; whether that is on this server's disk; and, on a leader, committed. */
+  /** The site record in our data, which may not be committed yet. */
   readonly logged: SiteRecord | null
+  /** Whether that record is synced to our disk; and whether we are the leader and know it to be committed. */
   readonly isSynced: boolean
   readonly isCommitted: boolean
+  /** The end of our log, and the replication IDs that the log has had. */
   readonly end: number
   readonly branches: readonly Branch[]
-  /** The data has neither keys nor functions; it lacks nothing of its log. */
+  /** Whether we have neither keys nor functions. */
   readonly isEmpty: boolean
+  /** Whether our data is the result of the whole log: no command has failed here, and no key was skipped. */
   readonly isWhole: boolean
 
-  /** The sync set if one governs, and this server's standing there. */
+  /**
+   * Our sync set, or null. `isIntact` is false if we may have lost writes that we confirmed, and must not
+   * vote.
+   */
   readonly set: SyncSet | null
   readonly dataEpoch: number
   readonly isIntact: boolean
-  /** It has the lease, and its first entry is committed. */
+  /** This server leads, has the lease, and has committed an entry of its own epoch. */
   readonly isLeader: boolean
-  /** It leads, or backs a leader or a candidate that a majority has admitted. */
+  /** This server leads, or supports a leader or a candidate that a majority has allowed to stand. */
   readonly isBacking: boolean
-  /** It does none of that, and does not stand for election. */
+  /** This server neither leads, supports anybody, nor stands for election. */
   readonly isIdle: boolean
   readonly mayAppend: boolean
   /** `replica-priority`. */
   readonly priority: number
 
-  /** On a replica. `replid` is the stream for which it was pointed there. */
+  /**
+   * A replica's link to its primary. `replid` is the replication ID that the last `follow` expected there.
+   */
   readonly link: Address & { readonly isUp: boolean; readonly silentMs: number; readonly replid: string }
 }
 
 export type Action =
-  /** Saves the state; `leave` gives up the sync set with it, and `enter` takes another. */
+  /** These save `state`. In the same write, `leave` gives up the sync set, and `enter` joins another. */
   | { type: 'note' | 'leave'; state: SiteState }
   | { type: 'enter'; state: SiteState; set: SyncSet; hasData: boolean }
-  /** Drops the state. */
+  /** Deletes the saved state of the site, as if this server had never heard of a second one. */
   | { type: 'forget' }
   | { type: 'log'; record: SiteRecord }
   | { type: 'follow'; address: Address; replid: string }
-  /** Writes the log from that offset on to a file; all the data for -1. */
+  /** Saves our log from `fork` on in a file for the operator; with -1, a snapshot of all data. */
   | { type: 'keep'; fork: number }
+  /** `stand` begins an election, and `sync` has the append only file synced. */
   | { type: 'stand' | 'sync' }
 
 export const NO_DATA: Rank = [0, 0, 0]
@@ -131,7 +158,11 @@ export function compareRanks(a: Rank, b: Rank): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2]
 }
 
-/** A standby has only committed bytes, so its logs are prefixes of each other. A member's may not be. */
+/**
+ * The rank of our log. A standby receives only committed bytes, so its logs of one site epoch are prefixes of
+ * each other, and only one that has reached the seal ranks higher. The members of an active site may have
+ * uncommitted entries, so their rank also has the generation and the data epoch of their sync set.
+ */
 export function rankOf({ dataEpoch, isWhole, logged, set, site, state }: Facts): Rank {
   if (logged === null || state === undefined || !isWhole) return NO_DATA
   if (logged.id !== state.record.id && logged.id !== state.bid?.record.id) return NO_DATA
@@ -140,20 +171,29 @@ export function rankOf({ dataEpoch, isWhole, logged, set, site, state }: Facts):
   return state.rank[0] === logged.epoch ? state.rank : [logged.epoch, 0, 0]
 }
 
-/** The record that binds a member: its log may be ahead of what is known to be committed. */
+/**
+ * The record that this server must obey. A record that our own sync set has logged takes effect at once,
+ * before it is known to be committed. Otherwise we could serve a write after a seal that is then committed.
+ */
 export function latestOf({ logged, set, state }: Pick<Facts, 'logged' | 'set' | 'state'>): SiteRecord | null {
   const known = state?.record ?? null
   if (logged === null || logged.charter.origin !== set?.origin) return known
   return known?.id === logged.id && supersedes(known, logged) ? known : logged
 }
 
-/** What a site has changed about its members after the last version that the site which replaced it got. */
+/**
+ * Our member record, if the site that has replaced ours knows only an older one. Greetings carry it there.
+ * Otherwise a server that we had removed just before the promotion would be a voter again.
+ */
 export function unknownMembers({ deployment, state }: Facts): DeploymentRecord | undefined {
   const isReplaced = state?.role === 'deposed' || state?.role === 'standby'
   return isReplaced && overrides(deployment, state.record.standby) ? deployment! : undefined
 }
 
-/** Both sites may have raised the version, so an equal one with other members counts too. */
+/**
+ * Whether a site's own member record should replace the copy in the site record. Both sites may have raised
+ * the version independently, so an equal version with other members counts too.
+ */
 export function overrides(own: DeploymentRecord | null | undefined, kept: DeploymentRecord | null): boolean {
   if (!own || own.id !== kept?.id || isLater(kept, own)) return false
   return isLater(own, kept) || jsonOf(own.members) !== jsonOf(kept.members)
@@ -167,7 +207,7 @@ export function isActivePrimary({ isLeader, logged, state }: Facts): boolean {
   return isLeader && state?.role === 'active' && isSameEpoch(logged, state.record)
 }
 
-/** The greeting of the active site's primary. */
+/** The greeting of the active site's primary. If two servers claim that, the one elected later counts. */
 export function primaryOf({ heard, state }: Facts): (Greeting & { readonly lead: Lead }) | undefined {
   if (state === undefined) return undefined
   return heard
@@ -180,12 +220,12 @@ export function serversOf({ heard }: Facts, site: string): Greeting[] {
   return heard.filter(({ deployment, isLoading }) => deployment === site && !isLoading)
 }
 
-/** A server that has lost its disk has a new ID at the same address. */
+/** Whether the member has sent one of them. The address counts too, since a wiped server has a new ID. */
 export function isHeardIn(greetings: readonly Greeting[], member: Member | DeploymentMember): boolean {
   return greetings.some(({ from }) => from.id === member.id || sameAddress(from, member))
 }
 
-/** The other site, if the record pairs this one. */
+/** The other site's member record; undefined if the record has no standby, or does not name `site`. */
 export function partnerIn(record: SiteRecord | null | undefined, site: string): DeploymentRecord | undefined {
   if (!record?.standby) return undefined
   return record.active.id === site ? record.standby : record.standby.id === site ? record.active : undefined

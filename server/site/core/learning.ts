@@ -1,4 +1,4 @@
-/** Which role a server takes when it learns of a later record. */
+/** Which site record a server believes, and which role it takes by that. `facts.ts` explains the terms. */
 
 import {
   compareEpochs,
@@ -24,14 +24,19 @@ import {
 } from './facts.ts'
 import { isOfPredecessor } from './returning.ts'
 
+/** A server remembers so many sync sets that it has left, and enters none of them again. */
 const LEFT_MAX = 4
 
-/** The latest committed record, if it is later than ours. */
+/** The record that should replace our saved one, if we have heard or logged one. */
 export function newsOf(facts: Facts): SiteRecord | undefined {
   return correction(facts) ?? laterRecords(facts).find(record => !mayOutrank(facts, record))
 }
 
-/** A wiped server believes whoever greets it first, and that may be a site with which ours has broken. */
+/**
+ * The record of our own site's primary, if ours came from the wrong source. A wiped server takes the record
+ * of whoever greets it first, and that may be a former standby that was detached and then promoted. This is
+ * the only case in which a server goes back to an earlier record.
+ */
 export function correction(facts: Facts): SiteRecord | undefined {
   const { set, site, state } = facts
   const record = serversOf(facts, site).find(({ lead }) => lead !== undefined)?.record
@@ -41,16 +46,20 @@ export function correction(facts: Facts): SiteRecord | undefined {
   return supersedes(state.record, record) && disowns(record, state.record, site) ? record : undefined
 }
 
-/** The other site has taken over, and only a leader of our sync set can show that we have overruled it. */
+/**
+ * Whether we have heard that the other site was promoted, while our own sync set may have committed a later
+ * promotion of this site. Only a leader of our set can find that out.
+ */
 export function isContested(facts: Facts): boolean {
   return laterRecords(facts).some(record => mayOutrank(facts, record))
 }
 
-/** The latest comes first. */
+/** The committed records from our log and from greetings that are later than ours, the latest first. */
 function laterRecords(facts: Facts): SiteRecord[] {
   const { heard, isCommitted, logged, set, site, state } = facts
   const known = state?.record
   const isOurWork = isCommitted && logged?.charter.origin === set?.origin
+  // A record that the other site has logged is committed, because a standby is sent nothing else.
   const cameCommitted = logged?.id === known?.id && logged?.active.id !== site
   const isFree = known === undefined || recordOfSite(known, site) === undefined
   const isNews = (record: SiteRecord): boolean =>
@@ -67,9 +76,10 @@ function laterRecords(facts: Facts): SiteRecord[] {
 }
 
 /**
- * Our sync set may have begun a later epoch than that, and confirmed writes, before we learn of the commit.
- * So we stay in it, until so many members have taken the other record, or lost their disks, that it has no
- * majority.
+ * Whether we must ignore `record` for now. Our sync set may have committed a later site epoch, and confirmed
+ * writes in it, without our knowing yet. If we left the set on hearing an older promotion of the other site,
+ * those writes could lose their majority. So we stay until half of the members have taken `record` or lost
+ * their disks; the set can then never elect again.
  */
 function mayOutrank(facts: Facts, record: SiteRecord): boolean {
   const { self, set, site, state } = facts
@@ -83,22 +93,30 @@ function mayOutrank(facts: Facts, record: SiteRecord): boolean {
   return lead > 0 && 2 * gone.length < set.members.length
 }
 
-/** It may have lost writes, and no member is away that could lead it and so give it its vote back. */
+/**
+ * Whether we are of no use to the set: we may have lost writes and so must not vote, and all members answer,
+ * but none leads and could bring us up to date. If such servers stayed, a set whose members have all lost
+ * their power could neither elect nor end.
+ */
 function isVoteless(facts: Facts, { leader, members }: SyncSet): boolean {
   const { isBacking, isIntact, self, site } = facts
   if (isIntact || isBacking || leader === '') return false
   return members.every(each => each.id === self.id || isHeardIn(serversOf(facts, site), each))
 }
 
-/** On a server that knows no record: a deployment that serves data is not stopped by a mistyped address. */
+/**
+ * Whether a server without a site record refuses a greeting that names its deployment as the standby. If an
+ * operator pairs with the wrong address, a deployment that has data must not stop and be overwritten.
+ */
 export function declines(facts: Facts, { bid, deployment, record }: Greeting): boolean {
   const { isEmpty, logged, set, site } = facts
   if (record?.standby?.id !== site || set === null || isEmpty) return false
-  // A wiped server may have joined the set of a candidate.
+  // A wiped server that has joined the sync set of this bid has the pair's data, and not data of its own.
   if (bid?.record.charter.origin === set.origin) return false
   return isOfPredecessor(facts, record) || (deployment !== site && logged?.id !== record.id)
 }
 
+/** Saves a later record, with the role that follows from it. */
 export function learn(facts: Facts, record: SiteRecord): Action {
   const { set, site, state } = facts
   const next: SiteState = { role: 'active', rank: NO_DATA, left: [], ...state, record }
@@ -124,15 +142,18 @@ export function leaving(facts: Facts, state: SiteState): SiteState {
   return { ...state, bid: undefined, rank: rankOf(facts), left }
 }
 
+/**
+ * Whether our data may have writes that the active site of `record` lacks, so that a sync would destroy them.
+ */
 function mayHaveOwnWrites({ isEmpty, logged, set, site, state }: Facts, record: SiteRecord): boolean {
   if (logged?.id !== record.id) return !isEmpty && (set !== null || record.active.id !== site)
   const hasKept = !isParted(state?.record, record) && set?.origin !== logged.charter.origin
   if (isParted(logged, record) && !hasKept) return true
-  // After an accepted loss a set may have gone on without the seal.
+  // QUORUM ACCEPT-LOSS may have dropped the seal from our log, and our set may have taken writes since.
   return set !== null && set.leader !== '' && set.generation >= record.charter.generation
 }
 
-/** Whether one of them follows a forced promotion that the other does not. */
+/** Whether the records differ in their last forced promotion, so that the logs behind them have forked. */
 function isParted(ours: SiteRecord | null | undefined, { forced }: SiteRecord): boolean {
   return forced?.branches !== ours?.forced?.branches
 }
@@ -140,7 +161,7 @@ function isParted(ours: SiteRecord | null | undefined, { forced }: SiteRecord): 
 /** The offset at which our log has left the active site's; -1 if that is unknown. */
 export function forkOf({ branches, end, logged }: Facts, record: SiteRecord): number {
   if (!isParted(logged, record)) return -1
-  // Our own promotion may be the one that has not prevailed.
+  // Both sites may have been promoted by force. If ours was the later, our own record describes the fork.
   const { forced } = (logged?.forced?.epoch ?? 0) > (record.forced?.epoch ?? 0) ? logged! : record
   return Math.min(end, commonEnd(branches, parseBranches(forced!.branches)))
 }

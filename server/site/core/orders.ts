@@ -1,4 +1,8 @@
-/** What an operator's SITE commands do. Each may be repeated, and all that follows from it is in `decide`. */
+/**
+ * The SITE commands of an operator. Each makes at most one change, and may be repeated; `decide` takes all
+ * further steps. A command names the site epoch that its sender has seen, so one that arrives late is
+ * refused.
+ */
 
 import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
 import { recordOfSite, type SiteRecord } from '../../../shared/replication/sites.ts'
@@ -9,7 +13,7 @@ import { charterOf, overrule, withPresent } from './decide.ts'
 import { type Action, compareRanks, type Facts, latestOf, rankOf, serversOf } from './facts.ts'
 import { roleIn } from './learning.ts'
 
-/** An error; or what to do, which is nothing if it has been done. */
+/** An error reply, the action to take, or null if the command has had its effect already. */
 export type Outcome = string | Action | null
 
 const UNPAIRED = 'ERR this deployment has no second site'
@@ -35,7 +39,10 @@ function otherEpoch({ epoch }: SiteRecord): string {
   return `ERR the sites have changed meanwhile, and are in epoch ${epoch}`
 }
 
-/** `fresh` is a random ID, here and below. */
+/**
+ * SITE JOIN: pairs this site with a standby, or updates the standby's members. Here and below, `fresh` is a
+ * new random ID.
+ */
 export function join(facts: Facts, standby: DeploymentRecord, fresh: string): Outcome {
   const { deployment: active, site } = facts
   const flaw = standby.id === site ? "it has this site's deployment-id" : flawOf(standby)
@@ -48,7 +55,8 @@ export function join(facts: Facts, standby: DeploymentRecord, fresh: string): Ou
     return { type: 'log', record: { id: fresh, epoch: 1, version: 1, charter, active, standby } }
   const last = record.standby
   if (last === null) {
-    // The deployment may have been founded again since the detach, and a site epoch has one sync set.
+    // A site epoch belongs to one sync set. If this site was founded again since the detach, it needs a new
+    // one.
     const epoch = record.epoch + Number(charter.origin !== record.charter.origin)
     return change(record, { active, standby, charter, epoch, pairings: (record.pairings ?? 0) + 1 })
   }
@@ -69,6 +77,9 @@ export function detach(facts: Facts): Outcome {
   return refuseChange(facts) ?? (record.standby === null ? null : change(record, { standby: null }))
 }
 
+/**
+ * SITE SWITCH: logs the seal. This site then stops serving, and the standby takes over when it gets there.
+ */
 export function seal(facts: Facts, epoch: number, lagMs: number, fresh: string): Outcome {
   const record = latestOf(facts)
   if (!record?.standby) return UNPAIRED
@@ -83,7 +94,7 @@ export function seal(facts: Facts, epoch: number, lagMs: number, fresh: string):
   return change(record, { charter, seal: { ...charter, origin: fresh, generation: charter.generation + 1 } })
 }
 
-/** How many other servers are voters of the standby, and take the stream. */
+/** How many voters of the standby, besides this server, replicate from the active site. */
 export function followersOf(facts: Facts, { epoch, standby }: SiteRecord): number {
   if (standby === null) return 0
   return serversOf(facts, standby.id).filter(
@@ -92,6 +103,7 @@ export function followersOf(facts: Facts, { epoch, standby }: SiteRecord): numbe
   ).length
 }
 
+/** SITE REJOIN: a deposed server becomes a standby, once its lost writes are in their file. */
 export function rejoin({ site, state }: Facts): Outcome {
   if (state === undefined) return UNPAIRED
   if (state.role !== 'deposed') return null
@@ -99,6 +111,10 @@ export function rejoin({ site, state }: Facts): Outcome {
   return { type: 'leave', state: { ...state, role: roleIn(state.record, site) } }
 }
 
+/**
+ * SITE PROMOTE. A site that is not active makes a forced bid. An active one that is sealed, or cannot learn
+ * whether the other was promoted, goes on by force.
+ */
 export function promote(facts: Facts, epoch: number, takesMinority: boolean, fresh: string): Outcome {
   const { isLeader, isSure, mayAppend, state } = facts
   if (state === undefined) return UNPAIRED
@@ -124,7 +140,8 @@ function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: st
   const mayWin = ({ members, rank }: Bid): boolean =>
     2 * upAmong(members).length > members.length &&
     upAmong(members).some(each => compareRanks(each.rank, rank) >= 0)
-  // Its members may be in another bid, or have lost their votes with their power.
+  // A repeated command leaves a bid alone that may still win. But its members may have entered another bid,
+  // or lost their votes in a loss of power; so one that has had no election for a while is replaced.
   const isStuck = facts.roleMs > BID_MS && !facts.isBacking
   if (state.bid !== undefined && mayWin(state.bid) && !isStuck) return null
 
@@ -132,7 +149,7 @@ function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: st
   const voters = foundersOf(active)
   const { length } = upAmong(voters)
   const hasMajority = 2 * length > voters.length
-  // Otherwise the promotion would happen whenever the others return, however late.
+  // A bid without a majority would wait, and could win days later, when the missing voters return.
   if (!hasMajority && !takesMinority)
     return `TRYAGAIN only ${length} of this site's ${voters.length} voters are up`
   const rank = upAmong(voters)
@@ -141,6 +158,7 @@ function force(facts: Facts, state: SiteState, takesMinority: boolean, fresh: st
     .at(-1)
   if (rank === undefined || rank[0] === 0) return "ERR no voter that is up has the active site's data"
 
+  // The new epoch must exceed that of every bid that we know, and the one that a seal has reserved.
   const rivals = [state, ...peers].map(({ bid }) => bid?.record.epoch ?? 0)
   const epoch = Math.max(record.epoch + (record.seal === undefined ? 0 : 1), ...rivals) + 1
   const generation = record.charter.generation + epoch - record.epoch

@@ -1,6 +1,9 @@
 /**
- * What holds when a site has been away: it serves only once it knows that it was not replaced, and its record
- * does not stop a deployment that was founded anew meanwhile.
+ * Guards for a site that comes back after an absence (`facts.ts` explains the terms).
+ * - After a restart, the active site must not serve until it knows that the other was not promoted meanwhile.
+ * - A site may lose all disks, and be founded again under the same ID. Its old standby still greets it with
+ *   the record of the former deployment, the *predecessor*. That record must not stop the new deployment, and
+ *   the new, empty deployment must not overwrite the standby's data.
  */
 
 import { type DeploymentRecord, votersOf } from '../../../shared/replication/deployment.ts'
@@ -9,22 +12,24 @@ import { isAmong } from '../../deployment/changes.ts'
 import { nameOf } from '../../peers/address.ts'
 import { type Facts, type Greeting, isHeardIn, latestOf, partnerIn, serversOf } from './facts.ts'
 
+/** Whether the greetings come from a majority of that site's voters. */
 export function areMost(greetings: readonly Greeting[], site: DeploymentRecord): boolean {
   const voters = votersOf(site)
   return 2 * voters.filter(each => isHeardIn(greetings, each)).length > voters.length
 }
 
-/** How the greetings to the other site's voters have fared since this server's start. */
+/** The outcome of the greetings that this server has sent to the other site's voters since its start. */
 export interface Asking {
-  /** Each has been answered or has failed, or the time for that is up. */
+  /** Each voter has answered or failed to, or the time for that is up. */
   readonly isOver: boolean
-  /** One has answered with an error. */
+  /** A voter has answered with an error. */
   readonly isRefused: boolean
 }
 
 /**
- * Whether the other site cannot have taken over unheard. A promotion takes most of its voters, so most must
- * answer. Silence and errors say nothing.
+ * Whether we know that the other site was not promoted while we were down. A promotion needs a majority of
+ * its voters, so a majority must have answered without a later epoch or a bid for one. Silence and errors
+ * prove nothing: that site may be serving behind a partition.
  */
 export function hasCertainty(facts: Facts, { isOver, isRefused }: Asking): boolean {
   const { heard, isLeader, site } = facts
@@ -32,24 +37,30 @@ export function hasCertainty(facts: Facts, { isOver, isRefused }: Asking): boole
   const other = partnerIn(ours, site)
   const isOfPair = ({ record }: Greeting): boolean => record !== null && record.id === ours?.id
   const sure = serversOf(facts, site).filter(each => each.isSure && isOfPair(each))
-  // A removed server may outlast its site, and nobody tells it of a promotion.
+  // We take the word of a server of our site that knows already, but only of a listed one. Nobody greets a
+  // removed server, so it may have missed a promotion.
   const { members = [] } = facts.deployment ?? (ours && recordOfSite(ours, site)) ?? {}
   if (members.some(each => isHeardIn(sure, each))) return true
-  // Another member may have missed a pairing.
+  // We know of no standby, but may have been down when one was paired. Only a leader's log is sure to say so.
   if (ours === null || other === undefined) return isLeader
   const answers = heard.filter(({ deployment, record }) => deployment === other.id && record !== null)
   const agreeing = answers.filter(
     each => isOfPair(each) && recordOfSite(each.record!, site) && (each.bid?.record.epoch ?? 0) <= ours.epoch,
   )
-  // The operator has declared the other site gone, and it has not been back since.
+  // The exception: the operator has promoted us by force, and the other site has not been seen since. If we
+  // waited for it, each restart during its outage would stop this site too.
   const isAlone = isLeader && isForced(ours) && ours.metIn !== ours.epoch
   return isOver && (areMost(agreeing, other) || (isAlone && !isRefused && agreeing.length === answers.length))
 }
 
-/** The record is about a deployment that had our ID, and has lost its disks. We were founded after that. */
+/**
+ * Whether the record describes an earlier deployment with our ID, which lost its disks before ours was
+ * founded. Such a record knows neither our sync set nor our member ID.
+ */
 export function isOfPredecessor(facts: Facts, record: SiteRecord): boolean {
   const { deployment, logged, self, set, site, state } = facts
-  // A founder has the new record of the members a moment before it has the sync set.
+  // A founding gives a server the member record first, and the sync set a moment later. A greeting that
+  // arrives in between must not break it up.
   const isFounder = facts.isFounder || (logged === null && isAmong(deployment?.members ?? [], self))
   if (state !== undefined || (set === null ? !isFounder : set.origin === record.charter.origin)) return false
   const isOurLog = logged?.id === record.id && logged.charter.origin === set?.origin
@@ -57,7 +68,14 @@ export function isOfPredecessor(facts: Facts, record: SiteRecord): boolean {
   return !isListed && !(isOurLog && (record.active.id !== site || supersedes(record, logged)))
 }
 
-/** An old standby has greeted us just before our primary's founding arrived. Its record bars the new set. */
+/**
+ * Whether we must forget our site record to let a founding finish. This is the sequence:
+ * - Our site has lost its disks, and the operator founds it again on the primary.
+ * - Just before the new member record reaches this replica, the old standby greets it. The replica is still
+ *   empty, so it saves the predecessor's site record.
+ * - A server with a site record joins only the sync set of that record. So it would refuse the new one, and
+ *   the founding would wait for it forever.
+ */
 export function isMisledFounder(facts: Facts): boolean {
   const { heard, link, set, state } = facts
   if (state?.role !== 'active' || set !== null || state.left.length > 0) return false
@@ -65,7 +83,11 @@ export function isMisledFounder(facts: Facts): boolean {
   return isOfPredecessor({ ...facts, state: undefined }, state.record)
 }
 
-/** For a server that has a record with a standby. Its operator may give up one that cannot be promoted. */
+/**
+ * The error for DEPLOYMENT FOUND on a server whose site record has a standby, or null. That standby may have
+ * the only copy of the data, and should be promoted instead. The operator may give it up with ACCEPT-LOSS,
+ * unless one of its voters answers and has data.
+ */
 export function refuseFounding(facts: Facts, acceptsLoss: boolean, { isOver }: Asking): string | null {
   const { left, record, role } = facts.state!
   const paired = 'ERR the deployment is founded already: it is one of two sites'
@@ -85,7 +107,10 @@ export function refuseFounding(facts: Facts, acceptsLoss: boolean, { isOver }: A
   return isOver ? null : 'TRYAGAIN this server still asks whether the standby has the data'
 }
 
-/** The latest record of a standby that waits for our predecessor, once most of its voters say so. */
+/**
+ * The latest record of a standby that still follows our predecessor. A majority of its voters must show one,
+ * without a bid, so that we know that it has not been promoted.
+ */
 export function orphanedRecord(facts: Facts): SiteRecord | undefined {
   const orphans = facts.heard.filter(
     ({ bid, record }) => record?.active.id === facts.site && !bid && isOfPredecessor(facts, record),
