@@ -1,12 +1,13 @@
 /**
  * How a primary chooses its shard's archiver: a replica that can go on without a new snapshot, or else
- * itself. The choice travels in the log, so it needs no lease: a server that misses it has nothing new to
- * archive either. Replicas report in this form, which every other primary ignores:
+ * itself. The choice travels in the marks, so it needs no lease. An archiver that misses its dismissal gets
+ * no later log either, so it has nothing new to upload. Replicas report in this form, which Redis and Valkey
+ * ignore:
  *
  *   REPLCONF ACK "backup name held-from uploaded archived-offset snapshot-time problem<tab>from cut problem"
  *
- * After the tab stands its `Upkeep`. Releases up to 0.3.0 lack that. They are not chosen, because they
- * know neither owners nor undo points.
+ * The part after the tab is the replica's `Upkeep`. Releases up to 0.3.0 lack it. They are never chosen,
+ * because their retention respects neither the owners of folders nor undo points.
  */
 import type { Progress } from '../log/backup-notes.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
@@ -18,7 +19,7 @@ export const SILENCE_MS: number = 3 * REPORT_MS
 /** An archiver that fails or stands still for this long is replaced, and not chosen again for a while. */
 const PATIENCE_MS = 10_000
 const BARRED_MS = 60_000
-/** The same for one whose copy is this much older than the primary's data. */
+/** An archiver whose data is this much older than the primary's is replaced and barred too. */
 export const LAG_MAX_MS = 5000
 const PROBLEM_MAX = 440
 const FORM = /^backup (\w{8}) (\d{1,16}) (-1|\d{1,16}) (\d{1,16}) (\d{1,15}) ([ -~]*)/
@@ -27,14 +28,14 @@ const UPKEEP = /\t(\d{1,15}) (\d{1,15}) ([ -~]*)/
 export interface Report {
   readonly name: string
   readonly heldFrom: number
-  /** -1 unless it is archiving; then `progress` is its own, and not that of the last mark. */
+  /** -1 unless the replica archives. If it does, `progress` is its own, and not that of the last mark. */
   readonly uploaded: number
   readonly progress: Progress | null
   readonly problem: string
   readonly upkeep: Upkeep
 }
 
-/** As it can stand in a report and in INFO. */
+/** Shortens the text and makes it printable, for a report and for INFO. */
 export function plain(problem: string): string {
   return problem.slice(0, PROBLEM_MAX).replace(/[^ -~]/g, '?')
 }
@@ -59,7 +60,7 @@ interface Situation {
   readonly safeUntil: number
   /** A replica that has not acknowledged this offset lags. */
   readonly overdue: number
-  /** It is in the middle of work that a successor would have to repeat. */
+  /** The primary is uploading a snapshot itself, which a replica would have to begin again. */
   readonly isBusy: boolean
 }
 
@@ -68,14 +69,14 @@ export class Appointment {
   replica: ReplicaPeer | null = null
   private readonly peers: ReadonlySet<ReplicaPeer>
   private readonly candidates = new WeakMap<ReplicaPeer, Candidate>()
-  /** When the chosen replica was last seen to do its work, and how far it was. */
+  /** When the chosen replica was last seen to advance or to be up to date, and how far it was then. */
   private well = { at: 0, uploaded: -1 }
 
   constructor(peers: ReadonlySet<ReplicaPeer>) {
     this.peers = peers
   }
 
-  /** The last one of the chosen replica. */
+  /** The last report of the chosen replica. */
   get report(): Report | null {
     return this.replica && this.candidates.get(this.replica)!
   }
@@ -96,7 +97,7 @@ export class Appointment {
     })
   }
 
-  /** The furthest from which a replica can go on. */
+  /** The furthest progress that a replica has reported and from which it still holds the log. */
   get reportedProgress(): Progress | null {
     let best: Progress | null = null
     for (const peer of this.peers) {

@@ -1,6 +1,7 @@
 /**
- * One server's time as the archiver of its shard. It has three tasks, so that neither a large snapshot nor
- * the deletion of old ones holds up the log.
+ * The work of a server while it is the archiver of its shard (`backups.ts` explains the terms). It uploads
+ * the log in *segments*, takes snapshots, and deletes old backups. These are three tasks, so that neither a
+ * large snapshot nor a long deletion holds up the log.
  */
 
 import { lowerCase } from '../../shared/bytes/ascii.ts'
@@ -33,19 +34,24 @@ import { NO_UPKEEP, type Upkeep } from './status.ts'
 import { StoreError, type StorePort } from './store.ts'
 import { BLOCK_BYTES, StoredFolder } from './stored-folder.ts'
 
-/** A segment leaves this often, and earlier with this share of the buffer. Stores charge by request. */
+/**
+ * A segment is uploaded this often, since stores charge by the request; earlier if it fills EARLY_SHARE of
+ * the buffer. The upload of a snapshot pauses while the log is behind by BEHIND_SHARE of the buffer.
+ */
 const SEGMENT_MS = 1000
 const EARLY_SHARE = 1 / 8
 const BEHIND_SHARE = 1 / 4
-/** The log piles up meanwhile. */
+/** The longest pause between two tries of a segment. It is short, because the log piles up meanwhile. */
 const SEGMENT_RETRY_MAX_MS = 500
 const PART_BYTES = 8 * 2 ** 20
 /** A new primary archives until a replica is ready, and leaves a snapshot that is due to that one. */
 const STAND_IN_MS = 5000
-/** A restore runs the log since a snapshot, so there is a new one when that is this many times its size. */
+/**
+ * A restore replays the log since a snapshot. So we take a new one when that log is this many times its size.
+ */
 const LOG_PER_SNAPSHOT = 4
 const LOG_BYTES_MIN = 256 * 2 ** 20
-/** How often it looks whether the store still has its snapshot. */
+/** How often the archiver checks that the store still has its snapshot. */
 const CHECK_MS = 60_000
 const SNAPSHOT_RETRY_MAX_MS = 300_000
 const PRUNE_RETRY_MS = 15_000
@@ -77,15 +83,15 @@ export class Archiver {
   private segments = 0
   private committed = -1
   private segmentsAtSnapshot = 0
-  /** The place of the running snapshot, and the first mark after it. */
+  /** The offset of the running snapshot, and the first mark after it. */
   private taken: { readonly offset: number; mark: HeldMark | undefined } | null = null
   private isPruneDue = false
-  /** `sizeLimit` at the last pruning, since the disk is not asked at each tick. */
+  /** The result of `sizeLimit` at the last pruning, which saves asking the disk at each tick. */
   private bytesMax = 0
 
   /**
-   * Goes on from `progress`, if the log since then is held; otherwise from the last mark.
-   * @param isTakeover the snapshot begins at once, before the writes that have waited for this site
+   * Goes on from `progress` if the log since then is held. Otherwise it begins a history at the last mark.
+   * @param isTakeover this site has just become active, so the snapshot begins before the waiting writes run
    */
   constructor(parts: ArchiverParts, shard: string, progress: Progress | null, isTakeover: boolean) {
     const lane = (): Lane => new Lane(parts.store, parts.turns)
@@ -99,7 +105,8 @@ export class Archiver {
     this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
     this.uploaded = this.progress?.offset ?? parts.held.last!.offset
     for (const task of [this.archiveLog(), this.takeSnapshots(isTakeover)]) runTask(task)
-    // Other deployments may have that folder too. It expires when its last primary has been upgraded.
+    // Deployments of 0.3.0 all use that folder, so we prune nothing in it. It expires as a whole, once the
+    // primary has been upgraded and has begun a folder with a suffix.
     if (shard !== UNSHARDED) runTask(this.retain())
   }
 
@@ -108,7 +115,8 @@ export class Archiver {
   }
 
   tick(): void {
-    // A server forgets the commit offset when its site stops being the active one.
+    // We keep our own copy. The server forgets the commit offset when its site stops being the active one,
+    // and we must still upload the log up to it.
     this.committed = Math.max(this.committed, this.server.confirmation.commit.offset)
     if (this.taken !== null) this.taken.mark ??= this.parts.held.markAfter(this.taken.offset)
     this.parts.file.tick()
@@ -130,7 +138,7 @@ export class Archiver {
     return this.parts.held.safeUntil(Math.max(this.committed, this.server.confirmation.commit.offset))
   }
 
-  /** Whether the history lacks something that it can still store. */
+  /** Whether the archiver still has something to upload, and the store is working. */
   get isUploading(): boolean {
     const { registration, safeUntil, snapshot, taken, uploaded } = this
     const owesSnapshot = snapshot === null && taken !== null && taken.offset < safeUntil
@@ -142,15 +150,16 @@ export class Archiver {
   }
 
   /**
-   * Null if this store lacks that snapshot, or we cannot read it: the last archiver had another directory or
-   * another key, or somebody has emptied the bucket.
+   * Looks up the snapshot of that time. Returns null if we cannot continue from it: the last archiver had
+   * another directory, key or configuration, or somebody has emptied the bucket.
    */
   private *find(lane: Lane, timeMs: number): Task<StoredSnapshot | null> {
     const folder = new StoredFolder(lane, this.shard)
     const isIt = (each: StoredSnapshot): boolean => each.timeMs === timeMs
     let snapshot = (yield* folder.snapshots()).find(isIt)
     if (snapshot === undefined) {
-      // A directory that is not mounted is empty too, so that counts only when the store has our facts.
+      // A directory that is not mounted looks empty too. So we first write our facts again, which fails in
+      // that case, and believe only a second look.
       this.registration.forget()
       yield* this.registration.update()
       snapshot = (yield* folder.snapshots()).find(isIt)
@@ -205,13 +214,14 @@ export class Archiver {
     }
   }
 
+  /** The fact that a new history begins here; see `facts.ts`. */
   private beginning(): Fact {
     const { held } = this.parts
     const { timeMs } = held.markAfter(this.uploaded - 1)!
     return { timeMs, kind: held.hasAllEvents ? 'gap' : 'start', value: `${this.server.keyspace.keys()}` }
   }
 
-  /** Returns its end. */
+  /** Uploads the next segment, which ends at `limit` or before. Returns its end. */
   private *putSegment(limit: number): Task<number> {
     const { shard, lanes } = this
     yield* this.registration.update()
@@ -229,7 +239,7 @@ export class Archiver {
   private *takeSnapshots(isTakeover: boolean): Task {
     const { turns } = this.parts
     const lane = this.lanes.snapshots
-    // A store that takes no segment is not worth a snapshot.
+    // We wait for the first segment, so that no snapshot is made for a store that does not work.
     yield* lane.until(() => isTakeover || this.segments > 0)
     for (;;) {
       const checkAt = turns.nowMs() + CHECK_MS
@@ -249,10 +259,13 @@ export class Archiver {
     if (snapshot === null) return true
     if (!parts.replication.isReplica() && parts.turns.nowMs() - this.since < STAND_IN_MS) return false
     const { repairOrderedAt } = parts.replication.wiring
+    // `verify` has ordered the repair of a replica since the snapshot, which may have been taken from bad
+    // data.
     if (snapshot.offset <= repairOrderedAt && repairOrderedAt < this.uploaded) return true
     const logBytes = this.uploaded - snapshot.offset + BLOCK_BYTES * (this.segments - this.segmentsAtSnapshot)
     const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshot.bytes)
-    // History is deleted from one snapshot to the next.
+    // Retention deletes a snapshot together with its log, so a small limit on the size needs frequent
+    // snapshots.
     const bytesMax = store.number('backup-max-size') || this.bytesMax
     const bounded = Math.max(snapshot.bytes, bytesMax / LOG_PER_SNAPSHOT || usual)
     const ageMs = parts.held.last!.timeMs - snapshot.timeMs
@@ -272,23 +285,24 @@ export class Archiver {
     const bytes = yield* file.write(lane)
     if (bytes === null) return yield* this.putSnapshot()
     const parts = Math.ceil(bytes / PART_BYTES)
-    // With one for each part, many would wait for the garbage collector.
+    // One buffer serves all parts. Otherwise many large ones would wait for the garbage collector.
     const buffer = Buffer.allocUnsafeSlow(Math.min(bytes, PART_BYTES))
     for (let index = 0; index < parts; index++) {
-      // The file can wait, and the log cannot.
+      // The log goes first: it fills a bounded buffer, while the snapshot is safe in its file.
       yield* lane.until(
         () => this.safeUntil - this.uploaded < BEHIND_SHARE * server.store.number('backup-buffer-size'),
       )
       const part = yield* file.read(lane, buffer)
-      // A request takes its bytes away.
+      // A request takes ownership of its bytes, so each try gets a copy.
       yield* lane.retrying(() =>
         lane.ask('put', `${shard}/${partName(upload, index)}`, Uint8Array.prototype.slice.call(part)),
       )
     }
     file.discard()
-    // It may show writes that a failover undoes. The log is archived only when that cannot happen.
+    // The snapshot may contain uncommitted writes, which a failover would undo. Only committed log is
+    // uploaded, so we publish the snapshot when the uploads have passed its offset.
     yield* lane.until(() => taken.mark !== undefined && this.uploaded > taken.offset)
-    // The process was stopped for long, and its successor has taken the parts for abandoned.
+    // If this process was suspended for long, another archiver may have deleted the parts as abandoned.
     const stored = yield* lane.retrying(() => lane.ask('list', `${shard}/parts/${upload}/`))
     if (stored.length < parts) throw new StoreError('Parts of the snapshot have been deleted')
     const { timeMs, timeline } = taken.mark!
@@ -301,7 +315,10 @@ export class Archiver {
     return snapshot
   }
 
-  /** Only names that the log may have: the others are meant to be secret. */
+  /**
+   * The renamed commands that the log may contain. Other renamings are meant to be secret, and are not
+   * stored.
+   */
   private renamed(): SnapshotContent['renamed'] {
     return this.server.store.fileLines('rename-command').filter(([, to]) => {
       const entry = this.parts.engine.commands.get(lowerCase(to!))
@@ -313,7 +330,10 @@ export class Archiver {
 
   // Retention -----------------------------------------------------------------------------------------------
 
-  /** Soon, after each snapshot and change of the limits; and while uploads fail, as to a full store. */
+  /**
+   * Prunes soon after the start, after each snapshot, and when the limits change. It also does while uploads
+   * fail, because the store may be full.
+   */
   private *retain(): Task {
     const { turns } = this.parts
     const { logger } = this.server
@@ -332,7 +352,7 @@ export class Archiver {
         isSettled = window !== null
       } catch (error) {
         if (!(error instanceof StoreError)) throw error
-        // An outage is told by the uploads, which also notice its end.
+        // If uploads fail too, they report the outage, and they are also the first to notice its end.
         const problem = this.problem === '' ? `Old backups cannot be deleted. ${error.message}` : ''
         this.upkeep = { ...this.upkeep, problem }
       }

@@ -1,6 +1,15 @@
 /**
- * Continuous backups as a part of a node (docs/internals/backups.md). A primary puts marks into its log and
- * appoints an archiver; every server holds the log that is not archived yet; the appointed one uploads it.
+ * Continuous backups as a part of a node (docs/internals/backups.md). These terms recur in this folder:
+ * - A *mark* is an entry that the primary adds to the replication log. It gives its offset a wall-clock time,
+ *   so it is a moment that can be restored. It also names the archiver, and says how far the store has got.
+ * - The *archiver* is the one server of a shard that uploads snapshots and the log, preferably a replica.
+ * - *Progress* is the offset up to which the store has a snapshot and all the log after it.
+ * - The *held log* is what follows the progress. Every server keeps it, so that any can take over as
+ *   archiver.
+ * - A *timeline* is one server's period as the primary, like a term in Raft.
+ * - A *folder* is the directory of one shard in the store.
+ *
+ * This file is what every server does ten times a second. `marker.ts` has the part of the primary.
  */
 
 import type { Files } from '../../shared/ports/files.ts'
@@ -36,7 +45,7 @@ const MARK_MS = 100
 /** How long a shutdown waits for the last mark to be committed, and then to be stored. */
 const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
-/** Of a full buffer, on a server that does not archive. */
+/** A server that does not archive keeps this share of `backup-buffer-size` when that is exceeded. */
 const KEPT_SHARE = 0.75
 /** A burst, such as one large value, may exceed the buffer until it has not shrunk for this long. */
 const BURST_MS = 2000
@@ -64,14 +73,17 @@ export class Backups implements LocalBackups {
   readonly location: string
   private readonly marker: Marker
   private readonly troubles: Troubles
+  /** The store has all writes up to this wall-clock time; 0 if we know of no such time. */
   private restorableMs = 0
   private lastClockMs = 0
-  /** The least that has been held since the buffer was exceeded, and when. */
+  /**
+   * While the buffer is exceeded: the smallest size of the held log since then, and when it had that size.
+   */
   private burst: { readonly bytes: number; readonly at: number } | null = null
   private reported = { text: '', at: 0, replid: '' }
-  /** A shutdown has passed its last upload. */
+  /** A shutdown has made its last upload, so no archiver may start again. */
   private isClosed = false
-  /** While another site is the active one; and the last time at which that was so. */
+  /** Whether another site is the active one, and when that was last so. */
   private isResting = false
   private restedMs = 0
 
@@ -152,16 +164,20 @@ export class Backups implements LocalBackups {
     return this.marker.noteRestore(restore)
   }
 
-  /** At a change of sites: the last write needs a mark after it, and the first a snapshot before it. */
+  /**
+   * Runs a tick at once when this site stops or begins to be active. Its last write can be restored only with
+   * a mark after it, and its first write only with a snapshot before it.
+   */
   keepUp(): void {
-    // Even without writes, or the history would end up to 12 s early.
+    // We force a mark even without new writes. Otherwise the history would end at the last idle mark, up to
+    // 12 s ago.
     if (this.marker.tenure !== null) this.marker.tenure.markedAt = -Infinity
     if (!this.parts.engine.propagation.inTransaction) this.tick()
   }
 
   readonly shutdownStep: ShutdownStep = ({ now }) => this.finish(now)
 
-  /** The last writes reach the store, unless that fails or is slow. */
+  /** At a shutdown: logs a last mark and uploads the log up to it, unless that fails or takes too long. */
   private *finish(isUrgent: boolean): Task<boolean> {
     const { turns } = this.parts
     turns.outsideScript(this.tick)
@@ -186,7 +202,10 @@ export class Backups implements LocalBackups {
     return Math.floor(this.server.keyspace.state.now)
   }
 
-  /** Times from before the clock was set back would claim that the store has writes that are yet to come. */
+  /**
+   * If the clock was set back, this moves our times back with it. Otherwise they would lie in the future, and
+   * claim that the store has writes which are yet to be made.
+   */
   private followClock(): void {
     const backMs = this.lastClockMs - this.nowMs
     this.lastClockMs = this.nowMs
@@ -195,13 +214,16 @@ export class Backups implements LocalBackups {
     this.held.setClockBack(backMs)
   }
 
-  /** Its folder in the store. */
+  /** The name of this shard's folder in the store; undefined in a cluster until the shard has had slots. */
   get shard(): string | undefined {
     const shard = this.parts.cluster === null ? UNSHARDED : claimant(this.server.metadata)
     return shard && shard + this.parts.folderChoice.suffix
   }
 
-  /** A replica may not have heard of its folder yet. */
+  /**
+   * The folders of the cluster's other shards. Only primaries count, as a replica may not know its folder
+   * yet.
+   */
   private peers(): Peer[] {
     const others = [...(this.parts.cluster?.state.members.values() ?? [])].filter(
       ({ isPrimary, shardId }) =>
@@ -209,7 +231,8 @@ export class Backups implements LocalBackups {
     )
     return others.map(({ shardId, backupSuffix, hasToldShard, slotCount }) => ({
       folder: shardId + (backupSuffix ?? ''),
-      // Releases up to 0.3.0 tell no suffix. A copy must not take a folder of its original for its own.
+      // Releases up to 0.3.0 announce no suffix. We assume that they have none only if we have none either.
+      // Otherwise a copy of a cluster would record the folders of the original as its own.
       isCertain:
         slotCount > 0 && (backupSuffix !== null || (hasToldShard && this.parts.folderChoice.suffix === '')),
     }))
@@ -239,13 +262,17 @@ export class Backups implements LocalBackups {
 
   // Every server --------------------------------------------------------------------------------------------
 
-  /** A note is in the log, and `end` is the offset after it. */
+  /**
+   * Takes a mark, or the note of a flush or restore, that the log has just got. `end` is the offset after it.
+   */
   take(note: Note, end: number): void {
     const { held } = this
     if (this.rests()) return
     if (note.kind !== 'mark') return held.addEvent(note)
-    // A server that lags may get the other site's last marks when its own is active already.
+    // A server that lags may apply the other site's last marks after its own site has become active. They
+    // belong to that site's history, and must not become part of ours.
     if (note.site !== undefined && note.site !== this.server.store.text('deployment-id')) return this.forget()
+    // The times of one history always rise, so this mark begins another.
     if (note.timeMs <= (held.last?.timeMs ?? -1)) this.forget()
     const { cluster, folderChoice } = this.parts
     if (this.shard !== undefined) this.follow(this.shard, shardOf(this.shard) + suffixOf(note.folder))
@@ -259,7 +286,11 @@ export class Backups implements LocalBackups {
     if (this.archiver === null) this.progress = note.progress
   }
 
-  /** A primary that follows a detached replica shows that this was its successor, and no copy. */
+  /**
+   * Takes the folder that a mark names. A replica that was promoted by hand has begun a folder of its own, as
+   * a copy would. If we were its primary and now follow it, it was our successor after all. We record that in
+   * our former folder, so that restores and retention treat the two folders as one history.
+   */
   private follow(last: string, folder: string): void {
     const { folderChoice, replication, store, turns } = this.parts
     const hasLed = folderChoice.role === 'host' && isUnsharded(last)
@@ -275,8 +306,9 @@ export class Backups implements LocalBackups {
   }
 
   /**
-   * Each of two sites has a history of its own, of the times in which it was active: they may have different
-   * stores, or both be active after a forced promotion. The archiver first uploads what it has.
+   * Returns whether backups rest, because another site is the active one. Each site archives only the times
+   * in which it is active: the sites may have different stores, and after a forced promotion both may be
+   * active for a while. Before it rests, the archiver uploads what it still has.
    */
   private rests(): boolean {
     const { archiver, troubles } = this
@@ -296,14 +328,17 @@ export class Backups implements LocalBackups {
     return isResting
   }
 
-  /** Takes note of the archiver's work. */
+  /**
+   * Takes the progress and the problems of the archiver: our own, or on a primary those that its replica
+   * reports.
+   */
   private observe(): void {
     const { held } = this
     const worker = this.archiver ?? this.marker.appointment.report
     if (worker !== null && worker.uploaded >= 0) {
       const hasAdvanced = (worker.progress?.offset ?? 0) > (this.progress?.offset ?? 0)
       this.progress = worker.progress
-      // A successor that has not failed yet is no sign that the store is back.
+      // A new archiver has no problem until its first upload fails. So only progress ends a reported outage.
       if (worker.problem !== '' || hasAdvanced) this.troubles.complain(worker.problem)
       if (worker.upkeep.fromMs > 0 || worker.upkeep.problem !== '') this.troubles.noteUpkeep(worker.upkeep)
     } else if (this.parts.replication.isReplica()) this.troubles.problem = ''
@@ -319,7 +354,7 @@ export class Backups implements LocalBackups {
     return this.progress !== null && this.held.hasMarkAt(this.progress.offset) ? this.progress.offset : null
   }
 
-  /** Archives if the last mark says so, and lets go of what no archiver needs. */
+  /** Starts the archiver if the last mark names this server, and releases the log that no archiver needs. */
   private obey(hasRested: boolean): void {
     const { held, shard } = this
     if (this.archiver?.shard !== shard) this.relieve()
@@ -333,7 +368,8 @@ export class Backups implements LocalBackups {
     }
     const { archiver } = this
     archiver?.tick()
-    // A successor begins at what the primary has announced, which is less than has been uploaded.
+    // Another archiver would begin at the progress in the last mark, which lags behind our uploads. So we
+    // hold the log from there, in case we are appointed again.
     const announced = held.last?.progress?.offset
     held.releaseUntil(
       archiver === null ? (announced ?? -1) : Math.min(archiver.uploaded, announced ?? Infinity),
@@ -341,8 +377,9 @@ export class Backups implements LocalBackups {
   }
 
   /**
-   * A primary can log no appointment if it has lost its replicas and so its lease; or if it is sealed,
-   * and then only it is sure to learn that its last mark is committed.
+   * Whether this primary must archive although no mark names it. It can log no mark in two cases. If it has
+   * lost its replicas and so its lease, nobody else uploads the last committed writes. If its site is sealed,
+   * only the primary is sure to learn that the last mark is committed.
    */
   private get isLeftAlone(): boolean {
     const { quorum, turns } = this.parts
@@ -352,14 +389,19 @@ export class Backups implements LocalBackups {
     )
   }
 
+  /** Stops archiving on this server. */
   private relieve(): void {
     this.archiver?.stop()
     this.archiver = null
   }
 
   /**
-   * What is held only for a successor goes first: a replica that lags hears late of its own progress, so it
-   * may hold much of that. Then the spool takes what a snapshot leads to. The rest is given up.
+   * Keeps the held log within `backup-buffer-size`, in three steps.
+   * - An archiver drops what it has uploaded, and holds only because no mark has announced that yet. On a
+   *   replica that lags, that can be much.
+   * - Log that continues a stored or running snapshot moves to the spool on disk.
+   * - If that does not help, the log is given up. Unless another server holds it, the backups then have a
+   *   gap.
    */
   private bound(): void {
     const { archiver, held } = this
@@ -394,7 +436,7 @@ export class Backups implements LocalBackups {
     this.troubles.upkeep = NO_UPKEEP
   }
 
-  /** The log is no longer the history of the data. */
+  /** Stops archiving and drops the held log, because that can no longer continue the history in the store. */
   forget(): void {
     this.relieve()
     this.held.clear()
@@ -406,14 +448,19 @@ export class Backups implements LocalBackups {
 
   // A replica -----------------------------------------------------------------------------------------------
 
-  /** Only a true copy offers itself, and with quorum writes only one that is told what is committed. */
+  /**
+   * Reports to the primary, which thereby learns that this replica can archive. A replica stays silent if its
+   * data may differ from the primary's, by local writes, evictions or skipped keys. With quorum writes it
+   * also stays silent unless it is told the commit offset, since only committed log may be uploaded.
+   */
   private report(): void {
     const { archiver, held, name, server } = this
     const { replication, turns } = this.parts
     const isCopy = server.store.bool('replica-read-only') && server.store.bool('replica-ignore-maxmemory')
     if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
     if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
-    // Our own problem lasts until a snapshot is stored, for which the primary's patience may be too short.
+    // We report only the problem of the running archiver. `troubles.problem` lasts until there is progress,
+    // and the primary could dismiss us for it before our first snapshot is stored.
     const { uploaded = -1, progress = this.progress, problem = '', upkeep = NO_UPKEEP } = archiver ?? {}
     const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
     const { id: replid } = replication.history

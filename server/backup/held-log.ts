@@ -1,6 +1,7 @@
 /**
- * The part of the log that may not be in the store yet, with its notes. Every server holds it, so that any of
- * them can go on where the archiver has stopped. It begins at the end of its first mark.
+ * The part of the log that may not be in the store yet, with its marks and its *events*, the notes of flushes
+ * and restores. Every server holds it, so that any of them can go on where the archiver has stopped. It
+ * begins just after its first mark.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Flush, Mark, Restore } from '../log/backup-notes.ts'
@@ -12,17 +13,20 @@ import type { Spool } from './spool.ts'
 
 /** A segment ends at the first mark after this many bytes. They are copied in one step. */
 export const SEGMENT_BYTES: number = 16 * 2 ** 20
-/** Each is a request to the store, and some applications flush all the time. */
+/**
+ * At most so many flushes are listed. Each costs a request to the store, and some applications flush
+ * constantly.
+ */
 const FLUSHES_PER_SECOND = 8
 /** What a note counts for against `backup-buffer-size`. */
 const NOTE_BYTES = 1024
-/** So many events outlast their log. */
+/** When the log is given up, so many of its last events are kept. */
 const EVENTS_KEPT = 64
 
 export interface HeldMark extends Mark {
-  /** After it. */
+  /** The offset just after the mark. */
   readonly offset: number
-  /** Its time, unless this server's clock was behind that when it got the mark, or was set back since. */
+  /** The mark's time by our own clock: `timeMs`, or earlier if our clock is behind or was set back since. */
   localMs: number
 }
 
@@ -40,11 +44,13 @@ function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): bool
 export class HeldLog {
   /** -1 while nothing is held. */
   offset = -1
-  /** Whether each flush and restore is here or in the store, also across a gap. */
+  /**
+   * Whether every flush and restore is either in `events` or listed in the store, even if log was given up.
+   */
   hasAllEvents = false
   readonly spool: Spool
   private readonly marks: HeldMark[] = []
-  /** The next mark gives each its timeline. */
+  /** An event has no timeline until the next mark gives it one. */
   private events: ((Flush | Restore) & { timeline: string })[] = []
   /** The log's `inertBytes` at the last mark. */
   private inertAtMark = 0
@@ -59,7 +65,10 @@ export class HeldLog {
     return this.marks.at(-1)
   }
 
-  /** Whether the data is as at the last mark. */
+  /**
+   * Whether nothing has changed the data since the last mark. Messages and keepalives are *inert*, and do
+   * not.
+   */
   get isMarked(): boolean {
     return this.last?.offset === this.log.end - this.inertSinceMark
   }
@@ -72,7 +81,7 @@ export class HeldLog {
     return this.events.some(event => event.kind === 'flush' && event.keys > 0)
   }
 
-  /** In memory. */
+  /** The bytes that it keeps in memory. */
   get bytes(): number {
     if (this.offset < 0) return 0
     return this.spool.memoryBytes + NOTE_BYTES * (this.marks.length + this.events.length)
@@ -100,7 +109,10 @@ export class HeldLog {
     if (this.offset >= 0 || this.hasAllEvents) this.events.push({ ...event, timeline: '' })
   }
 
-  /** A restore waits until the store has the state before it. */
+  /**
+   * Whether a restore has begun since. Its tool waits until the store has the state before it, so uploads
+   * hurry.
+   */
   hasRestoreFrom(offset: number): boolean {
     return this.events.some(event => event.kind === 'restore' && event.offset >= offset)
   }
@@ -118,7 +130,10 @@ export class HeldLog {
     return this.marks.findLast(mark => mark.timeMs <= timeMs)?.offset ?? -1
   }
 
-  /** The end of the last mark that no failover can undo, as far as the mode promises that; or -1. */
+  /**
+   * The end of the last mark that may be uploaded, or -1. With quorum writes that is the last committed one,
+   * since a failover can undo any later mark.
+   */
   safeUntil(committed: number): number {
     return this.marks.findLast(mark => !mark.needsQuorum || mark.offset <= committed)?.offset ?? -1
   }
@@ -164,7 +179,10 @@ export class HeldLog {
     this.spool.releaseUntil(offset)
   }
 
-  /** The last events stay: an undo must not take an earlier flush for the last. */
+  /**
+   * Drops the log, but keeps the last events. If a flush were forgotten, an operator who undoes "the last
+   * flush" would get the state before an earlier one.
+   */
   giveUp(): void {
     this.spool.clear()
     this.offset = -1

@@ -1,8 +1,10 @@
 /**
- * Which folder of the store a server's log belongs to. The marks of its primary say so, and `backup.state`
- * remembers it for a restart. That file counts only at the place where it was written: a copy of the
- * configuration, or of the whole directory, begins a folder of its own. So does a replica that becomes a
- * primary without a failover.
+ * Which folder of the store a server's log belongs to. The marks of its primary name the folder, and
+ * `backup.state` remembers it for a restart.
+ *
+ * Two deployments must never archive to one folder. So that file counts only at the *place* where it was
+ * written, which is a host, a port and a directory: a server that starts on a copy of the files begins a
+ * folder of its own. So does a replica that is made a primary without a failover.
  */
 import { sha1Into } from '../../shared/bytes/sha1.ts'
 import { orNull } from '../../shared/disk/attempt.ts'
@@ -42,13 +44,19 @@ export class FolderChoice {
   /** Host, port and directory; `place` is its hash. */
   readonly placeText: string
   readonly place: string
-  /** Of the folder's name. A cluster has none until it is moved or copied. */
+  /** The suffix of the folder's name. A cluster has none until it is moved or copied. */
   suffix: string
-  /** For a folder that this process begins. */
+  /** The suffix that this process uses if it begins a folder. */
   readonly ownSuffix: string
-  /** The folder whose files this server had at its first start at this place, or whose log it continues. */
+  /**
+   * The folder that ours descends from: the one in the files that this server had at its first start at this
+   * place, or the one whose log it continues.
+   */
   origin: string | null
-  /** Who wrote the last mark that named its folder: this server or, for a guest, another. Null for nobody. */
+  /**
+   * `host` if this server has logged the last mark that named its folder, `guest` if its primary has; else
+   * null.
+   */
   role: 'host' | 'guest' | null
   private readonly server: Server
   private readonly file: CheckedFile
@@ -91,8 +99,8 @@ export class FolderChoice {
   }
 
   /**
-   * A mark has named it.
-   * @param last the folder of the mark before, if this server holds that one
+   * Takes the folder that a mark names, and saves it.
+   * @param last the folder of the mark before, if this server holds that mark
    */
   follow(folder: string, isGuest: boolean, last?: string): void {
     if (this.suffix === '' && isUnsharded(folder)) this.origin = UNSHARDED
@@ -102,7 +110,7 @@ export class FolderChoice {
     this.save(formatState({ folder, place: this.place, origin: this.origin, isGuest }))
   }
 
-  /** Leaves the folder to the primary that it has had it from, which may still run, or return. */
+  /** Begins a new folder. The old one stays with our former primary, which may still run or may return. */
   branch(): void {
     const last = UNSHARDED + this.suffix
     this.follow(
@@ -112,7 +120,10 @@ export class FolderChoice {
     )
   }
 
-  /** A server that gets no mark, as in a standby, saves what it has read: only that repairs damage. */
+  /**
+   * Saves the file once after the start, and again after a failure. Only a save repairs a damaged copy, and a
+   * server that gets no marks, as in a standby, would never make one.
+   */
   renew(): void {
     if (this.line !== null) this.save(this.line)
   }

@@ -1,4 +1,7 @@
-/** Requests to the store, one after the other, for a task that may be stopped at any of its waits. */
+/**
+ * A lane makes the requests of one task to the store, one after the other. `stop` ends the task at its next
+ * wait.
+ */
 import { faultOfRead } from '../../shared/disk/checked-text.ts'
 import type { FileError, OpenFile } from '../../shared/ports/files.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'

@@ -12,12 +12,14 @@
 import type { Flush, Restore } from '../log/backup-notes.ts'
 import type { Listed } from './store.ts'
 
-/** The shard without cluster mode. Up to 0.3.0, every such deployment writes to the folder of this name. */
+/**
+ * The name of the only shard outside cluster mode. Up to 0.3.0, all such deployments use it as their folder.
+ */
 export const UNSHARDED = 'main'
 export const HOUR_MS = 3_600_000
 /**
- * The time between two marks without writes. Each is an object, by which a restore tells a quiet shard from
- * one whose archiver has failed.
+ * The time between two marks while there are no writes. Each of them is uploaded, so that a restore can tell
+ * a quiet shard from one whose archiver has failed.
  */
 export const IDLE_MARK_MS = 12_000
 /** For this long after its last mark, a shard may just have had no writes. */
@@ -87,9 +89,9 @@ interface RestoreNote extends Omit<Restore, 'kind'> {
   readonly timeline: string
 }
 
-/** The beginning of a restore. Its own flush is not among the flushes. */
+/** A restore, by the note of its beginning. The flush that it makes is not listed among the flushes. */
 export interface StoredRestore extends Omit<RestoreNote, 'isEnd'> {
-  /** Null unless this try or a later one has ended. */
+  /** When the restore ended, in this attempt or in a repetition; null if it has not. */
   readonly endMs: number | null
 }
 
@@ -126,7 +128,7 @@ export function restoreName({ timeMs, timeline, offset, sourceMs, id, isEnd }: R
   return `restores/${[timeMs, timeline, offset, sourceMs, id, isEnd ? 'end' : 'begin'].join('-')}`
 }
 
-/** The words of the names that have a form, in the order of their times. */
+/** Splits the names that match `form` into their words, and sorts them by their times. */
 function wordsIn(listed: readonly Listed[], form: RegExp): string[][] {
   const found = listed.filter(({ name }) => form.test(name)).map(({ name }) => name.split('-'))
   return found.sort((a, b) => Number(a[0]) - Number(b[0]))

@@ -1,4 +1,7 @@
-/** A primary's part in backups: it logs marks, which appoint the archiver, and notes of events. */
+/**
+ * The primary's part in backups. It logs the marks, which give the log its times and appoint the archiver,
+ * and the notes of flushes and restores. `backups.ts` explains the terms.
+ */
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -26,14 +29,15 @@ export interface MarkerParts
   readonly cluster: Cluster | null
 }
 
-/** What the primary knows and does like every other server. */
+/** The state of backups that the primary has like any other server. `Backups` implements it. */
 export interface LocalBackups {
+  /** What marks call this server: the beginning of its run ID. */
   readonly name: string
   readonly location: string
   readonly shard: string | undefined
   readonly archiver: Archiver | null
   progress: Progress | null
-  /** It has got no mark since its start or its last full sync, though others may hold some. */
+  /** This server has seen no mark since its start or its last full sync, so its replicas may know more. */
   readonly hasMissedMarks: boolean
   readonly archived: number | null
   /** The last mark is older than this process. After a restart of all, nobody holds its log any more. */
@@ -42,14 +46,18 @@ export interface LocalBackups {
   forget(): void
 }
 
-/** A server without a member record may have no replicas at all, so it waits for one only this long. */
+/**
+ * A restarted primary waits this long for a replica before its first mark. If it has been replaced, the mark
+ * would cost it a full sync. The wait is short, because a server without a member record may have no
+ * replicas.
+ */
 const FIRST_MARK_MS = 2000
-/** A replica that holds marks has reported by then to the leader that it has elected. */
+/** A newly elected leader waits this long for its replicas to report how far the store has got. */
 const FIRST_REPORT_MS = 300
 
 export class Marker {
   readonly appointment: Appointment
-  /** Of this time as a primary; null until it may log a mark. */
+  /** Our present period as the primary; null until we may log a mark. */
   tenure: {
     readonly timeline: string
     readonly sinceMs: number
@@ -85,7 +93,10 @@ export class Marker {
     this.appointment.replica = null
   }
 
-  /** Not on a primary whose data or slots may be out of date. */
+  /**
+   * A mark claims that the data is current at its time. So a primary logs none if it may have been replaced,
+   * or if its slots may be out of date: a restore would take its stale data for the latest.
+   */
   mayMark(): boolean {
     const { cluster } = this.parts
     const { authority, keyspace } = this.server
@@ -99,6 +110,7 @@ export class Marker {
     )
   }
 
+  /** At each tick of a primary that may mark: chooses the archiver, and logs a mark if one is due. */
   lead(): void {
     const { appointment, held, server } = this
     const { archiver } = this.local
@@ -118,7 +130,9 @@ export class Marker {
       beganAt: now,
       markedAt: -Infinity,
     }
-    // A mark without progress would make the replicas give up a history that they can continue.
+    // We were elected after a restart or a full sync, and do not know the progress. A mark without it would
+    // make the replicas drop their held log, and leave a gap in a history that they can continue. So we ask
+    // them.
     if (this.local.hasMissedMarks && this.isElected) {
       this.local.progress = appointment.reportedProgress
       if (this.local.progress === null && now - this.tenure.beganAt < FIRST_REPORT_MS) return
@@ -127,7 +141,8 @@ export class Marker {
     const isBusy = archiver?.isSnapshotting === true && archiver.problem === ''
     const overdue = held.offsetAt(this.nowMs - LAG_MAX_MS)
     const { archived, name, progress } = this.local
-    // After a recent full sync, only the replicas hold the log that is not archived, and they report late.
+    // After a recent full sync we lack the log that is not archived yet, and only the replicas hold it. Their
+    // reports may take a few seconds, so meanwhile we leave the appointment as it is.
     const defers = archived === null && progress !== null && now - this.tenure.beganAt < SILENCE_MS
     appointment.review({ now, archived: defers ? progress.offset : archived, safeUntil, overdue, isBusy })
     if (this.isProgressInDoubt) {
@@ -135,7 +150,8 @@ export class Marker {
       return
     }
     const chosen = appointment.report?.name ?? (defers ? held.last?.archiver : undefined) ?? name
-    // The first segment and the first snapshot each wait for a mark.
+    // A new history needs marks even without writes: its first segment and its first snapshot each end at
+    // one.
     const isFailing = Boolean((appointment.report ?? archiver)?.problem)
     const isAwaited = (progress === null || !held.last?.progress) && !isFailing
     const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || held.inertSinceMark >= INERT_BYTES_MAX
@@ -145,7 +161,11 @@ export class Marker {
     this.mark(this.tenure.timeline, chosen)
   }
 
-  /** A member that starts as the primary may have been replaced, and its old data must not get a new time. */
+  /**
+   * Without quorum writes, a server that restarts as the primary may have been replaced while it was down.
+   * Marks would give its old data a new time. So it waits until a replica connects, or until the sentinels
+   * have had time to demote it.
+   */
   private awaitsReplica(now: number): boolean {
     const { enforced, founding } = this.parts.quorum
     this.firstLedAt ??= now
@@ -153,7 +173,10 @@ export class Marker {
     return this.server.confirmation.replicas.size === 0 && (founding.roster.voters?.length ?? 0) > 1
   }
 
-  /** It was a replica, and neither a failover nor an election has made it the primary. */
+  /**
+   * Whether this server was a replica, and was made a primary by hand instead of by a failover or an
+   * election. Its former primary may still be archiving, so the two must not share a folder.
+   */
   private get isDetached(): boolean {
     const { folderChoice, quorum, replication } = this.parts
     if (folderChoice.role !== 'guest' || quorum.memberState.site !== undefined) return false
@@ -165,7 +188,10 @@ export class Marker {
     return enforced && memberState.epoch > 1
   }
 
-  /** No server is known to hold the log since then. A mark would say that the history is whole. */
+  /**
+   * All servers have restarted, and we have the progress only from a replayed mark. If no replica holds the
+   * log since that offset either, a new mark that repeated it would hide the gap in the history.
+   */
   private get isProgressInDoubt(): boolean {
     const { archived, isMarkOutdated, progress } = this.local
     if (!isMarkOutdated || progress === null || archived !== null) return false
@@ -187,7 +213,8 @@ export class Marker {
     const timeMs = Math.max(this.nowMs + 1, (this.held.last?.timeMs ?? 0) + 1)
     const needsQuorum = confirmation.commit.isEnforced
     const { cluster, folderChoice } = this.parts
-    // Other deployments may have the folder without a suffix too.
+    // Outside a cluster a mark always names a suffix, because other deployments may use the folder without
+    // one.
     const folder =
       UNSHARDED + (cluster === null ? folderChoice.suffix || folderChoice.ownSuffix : folderChoice.suffix)
     const mark: Mark = {
@@ -205,10 +232,12 @@ export class Marker {
     this.local.take(mark, replicationLog.end)
   }
 
+  /** Logs that the running command flushes `db`, so that it can be undone. Returns the note's time, or 0. */
   noteFlush(db: number, keys: number): number {
     const { loading, replicationLog } = this.server
     if (this.restorers.has(this.server.clients.current!)) return 0
-    // Even without keys, a shard with slots is part of a cluster's flush, and drops its indexes.
+    // A flush of no keys needs no note, except in a shard with slots: there it is one part of the cluster's
+    // flush, and it drops the search indexes.
     const hasSlots = (this.parts.cluster?.topology.myself.slotCount ?? 0) > 0
     if ((keys === 0 && !hasSlots) || loading || this.parts.replication.isReplica()) return 0
     const timeMs = Math.max(this.nowMs, this.held.last?.timeMs ?? 0)
@@ -225,7 +254,10 @@ export class Marker {
     logTerm(metadata, { epoch, sinceMs, flushMs, site, folder: shard!, location: encodeURI(location) })
   }
 
-  /** For the running client, outside a transaction. Returns its time; 0 if there can be no mark now. */
+  /**
+   * Logs that the running client begins or ends a restore, with a mark before it to which that can be undone.
+   * Must be called outside a transaction. Returns the time of the mark; 0 if there can be none now.
+   */
   noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number {
     const { held, server, tenure } = this
     if (restore.isEnd) this.restorers.delete(server.clients.current!)

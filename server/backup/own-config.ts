@@ -1,6 +1,7 @@
 /**
- * A primary's users and its shared directives that are not the default, as metadata. Those from files are
- * nowhere else in the log, and the files may be lost with the disks. Only `holdfast restore` reads them.
+ * Logs the primary's users, and its shared directives that differ from the defaults, as metadata. Those that
+ * come from its files are nowhere else in the log, and the files may be lost with the disks. Only `holdfast
+ * restore` reads these entries.
  */
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { createServerConfig } from '../config/server-config.ts'
@@ -19,7 +20,7 @@ export function defaultSettings(): ReadonlyMap<string, string> {
 
 export class OwnConfig {
   private readonly server: Server
-  /** The users that the entries show; null after any other change. */
+  /** The snapshot of the users that was logged last; null when a directive or an entry has changed since. */
   private logged: object | null = null
 
   constructor(server: Server) {
@@ -37,7 +38,7 @@ export class OwnConfig {
       const key = keyOf({ kind: 'setting', name })
       if (values.get(key) === value) values.delete(key)
     }
-    // A restore only names `default`, so the hash of its password stays here.
+    // A restore only reports that `default` was restricted, so the hash of its password is not archived.
     const key = keyOf({ kind: 'user', name: DEFAULT_USER })
     if (host.users.passwordNeeded || !host.users.default.unlimited) values.set(key, '[]')
     else values.delete(key)

@@ -1,7 +1,11 @@
 /**
- * Whose folders a store has. A server never asks for a folder: where it cannot be sure that one is its own,
- * it begins another (`identity.ts`). Retention and the tools work out afterwards, in the same way, which
- * folders belong together. So two deployments never contend, and a store needs no lock.
+ * Works out which deployment each folder of a store belongs to. A server never negotiates for a folder: if it
+ * cannot be sure that one is its own, it begins another (`identity.ts`). So two deployments never contend,
+ * and a store needs no lock. Afterwards, retention and the tools draw the same conclusions from the folders'
+ * facts.
+ *
+ * A deployment that is wiped or moved goes on in new folders. It is then the *heir* of the former one, which
+ * is its *predecessor*; a chain of these is a *lineage*. A copy that runs beside its original is no heir.
  */
 import { type Fact, factsIn, UNOWNED, valuesOf } from './facts.ts'
 import { HOUR_MS, isShardFolder, isUnsharded, timeIn, UNSHARDED } from './layout.ts'
@@ -11,7 +15,10 @@ import type { Listed } from './store.ts'
 const OVERLAP_MS = 5000
 /** A deployment that has written nothing for this long is not merely idle. */
 export const SILENCE_MS = 60_000
-/** A server that joins later may have served anybody before. */
+/**
+ * Only facts from so soon after its beginning show where a deployment comes from. A server that joins it
+ * later may have belonged to any other before.
+ */
 const FOUNDING_MS = HOUR_MS
 
 export interface Folder {
@@ -37,7 +44,9 @@ function lastTimeIn(listed: readonly Listed[]): number {
   return listed.reduce((last, { name }) => Math.max(last, timeIn(name) || 0), 0)
 }
 
-/** The folders that are known to be `live` end at no time. */
+/**
+ * Reads all deployments of the store. The folders in `live` are known to be in use, so their end is Infinity.
+ */
 export function* readDeployments(live: readonly string[] = []): Listing<Deployment[]> {
   const folders: Folder[] = []
   for (const name of (yield '').map(each => each.name).sort()) {
@@ -58,7 +67,7 @@ function closure<T>(first: T, all: Iterable<T>, leadsTo: (from: T, to: T) => boo
   return [...found]
 }
 
-/** The oldest first. */
+/** Groups the folders into deployments by their `with` facts, the oldest deployment first. */
 export function deploymentsOf(all: readonly Folder[]): Deployment[] {
   const peers = new Map(all.map(folder => [folder, new Set(valuesOf(folder.facts, 'with'))]))
   const names = (one: Folder, other: Folder): boolean => peers.get(one)!.has(other.name)
@@ -96,13 +105,15 @@ function foundedWith(
   )
 }
 
+/** Whether `heir` has begun on a host, port and directory that `former` had used. */
 function isInPlaceOf(heir: Deployment, former: Deployment): boolean {
   return foundedWith(heir, 'place', valuesOf(former.facts, 'place'))
 }
 
 /**
- * If it is the history of a detached replica that is attached again: the deployment that it has come from
- * and gone back to. An abandoned history continues no other, and none continues it.
+ * A replica may be promoted by hand, archive to folders of its own, and then follow its old primary again. If
+ * `branch` is such an *abandoned* history, this returns the deployment that it came from and went back to. An
+ * abandoned history is neither an heir nor a predecessor.
  */
 export function abandonedFor(branch: Deployment, all: readonly Deployment[]): Deployment | undefined {
   const into = branch.facts.findLast(({ kind }) => kind === 'into')
@@ -117,8 +128,9 @@ function namesOf({ facts, folders }: Deployment): string[] {
 }
 
 /**
- * Whether `heir` may be the same one, wiped or moved: it has a place or the files of the other, and that
- * one has not gone on beside it, as the original of a copy does, or only until it became its replica.
+ * Whether `heir` may be `former` after a wipe or a move. It must have begun at a place of `former`, or with
+ * its files. And `former` must have ended by then, or have gone on only until it became a replica of `heir`.
+ * If it has kept running, `heir` is a copy.
  */
 export function succeeds(heir: Deployment, former: Deployment, all: readonly Deployment[]): boolean {
   const graceMs = heir.endMs - former.endMs > SILENCE_MS ? OVERLAP_MS : 0
@@ -129,7 +141,10 @@ export function succeeds(heir: Deployment, former: Deployment, all: readonly Dep
   return foundedWith(heir, 'from', namesOf(former)) || isInPlaceOf(heir, former)
 }
 
-/** Not a copy of its files that has begun beside an established heir. */
+/**
+ * The heirs of `former`. A deployment that has started on its files while an earlier heir was running is only
+ * a copy.
+ */
 function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
   const heirs = all.filter(each => succeeds(each, former, all))
   const isLate = ({ beganMs }: Deployment): boolean =>
@@ -137,7 +152,10 @@ function heirsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
   return heirs.filter(heir => isInPlaceOf(heir, former) || !isLate(heir))
 }
 
-/** Its heirs; and all that have come from the folder of 0.3.0, which may have the history of each. */
+/**
+ * The deployments that may still need the history of `former`: its heirs and, for the folder that deployments
+ * of 0.3.0 share, all that have come from it.
+ */
 export function claimantsOf(former: Deployment, all: readonly Deployment[]): Deployment[] {
   const isShared = former.folders[0]!.name === UNSHARDED
   return [...heirsOf(former, all), ...all.filter(each => isShared && foundedWith(each, 'from', [UNSHARDED]))]
@@ -151,8 +169,8 @@ export function lineageOf(deployment: Deployment, all: readonly Deployment[]): D
 }
 
 /**
- * From when the retention of a predecessor counts: it has ended, and its first heir has begun. The next one
- * in the lineage need not be an heir, because it may have run beside it.
+ * The time from which the retention of a predecessor counts: when it has ended and its first heir has begun.
+ * The next deployment in the lineage need not be that heir, because it may have run beside the predecessor.
  */
 export function succeededMs(
   former: Deployment,

@@ -1,13 +1,16 @@
-/** How much history there is room for, and how little of it is worth a warning. */
+/** The limits on the age and the size of the backups, and the length of history below which we warn. */
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { AUTO, DEFAULT_RETENTION } from '../config/directives/backup.ts'
 import type { Server } from '../engine/server.ts'
 import { HOUR_MS } from './layout.ts'
 
-/** What is free shrinks as the history grows, so that settles at a fifth of the room that it has found. */
+/**
+ * `auto` allows this share of the free disk. That shrinks as backups grow, so they settle at a fifth of the
+ * room.
+ */
 export const FREE_SHARE: number = 1 / 4
 
-/** They have no entry in the metadata. The retention is in seconds. */
+/** These values apply while the metadata has no entry. The retention is in seconds. */
 const DEFAULTS = { retention: `${7 * 86_400}`, size: '0' }
 
 type Limit = keyof typeof DEFAULTS
@@ -17,7 +20,7 @@ function ownLimit({ store }: Server, name: Limit): string {
   return store.text('backup-max-size') === AUTO ? AUTO : `${store.number('backup-max-size')}`
 }
 
-/** On a primary that may add to its log. */
+/** Logs the primary's limits for the replica that archives. The primary must be allowed to append. */
 export function logLimits(server: Server): void {
   for (const name of ['retention', 'size'] as const) {
     const value = ownLimit(server, name)
@@ -25,7 +28,10 @@ export function logLimits(server: Server): void {
   }
 }
 
-/** This server's and its primary's. The wider counts: a replica deletes nothing that its primary keeps. */
+/**
+ * This server's limit and its primary's. Callers take the wider, so that a replica deletes nothing that its
+ * primary would keep.
+ */
 export function limitsOf(server: Server, name: Limit): [string, string] {
   return [ownLimit(server, name), server.metadata.get('backup-limit', name) ?? DEFAULTS[name]]
 }
@@ -47,7 +53,7 @@ function shareOfDisk({ parts }: Server, shards: number): number {
   return Math.max(1, Math.floor((FREE_SHARE * free) / shards))
 }
 
-/** The retention if somebody has chosen it, and otherwise an hour. */
+/** How far back the backups should reach: the retention if an operator has set it, and otherwise an hour. */
 export function demandedMs(store: ConfigStore): number {
   const text = store.text('backup-retention')
   const isChosen = text !== AUTO && (text !== DEFAULT_RETENTION || store.given('backup-retention'))

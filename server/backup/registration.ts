@@ -1,4 +1,4 @@
-/** Keeps the facts of an archiver's folder up to date: those that say whose it is (`ownership.ts`). */
+/** Writes the facts (`facts.ts`) from which `ownership.ts` works out whose folder this is. */
 import type { Server } from '../engine/server.ts'
 import type { Task } from '../scheduler/task.ts'
 import { type Fact, UNOWNED, valuesOf } from './facts.ts'
@@ -11,7 +11,7 @@ import type { StoredFolder } from './stored-folder.ts'
 /** Another shard of the cluster. */
 export interface Peer {
   readonly folder: string
-  /** Whether it has slots, and that folder is known to be the cluster's. */
+  /** Whether that shard has slots, and we are sure of the name of its folder. Only then is it recorded. */
   readonly isCertain: boolean
 }
 
@@ -27,7 +27,10 @@ export class Registration {
   private readonly server: Server
   private readonly owner: Owner
   private readonly folder: StoredFolder
-  /** Null until the store has all that is wanted: one that is away may list nothing. */
+  /**
+   * The folder's facts. They are cached only after a complete update, because an unmounted store lists
+   * nothing.
+   */
   private known: Fact[] | null = null
 
   constructor(server: Server, owner: Owner, folder: StoredFolder) {
@@ -41,7 +44,7 @@ export class Registration {
     return this.owner.siteRole() === 'left' && valuesOf(this.known ?? [], 'site').at(-1) !== 'left'
   }
 
-  /** The store may have been emptied. */
+  /** Makes the next update read the facts again, because the store may have been emptied. */
   forget(): void {
     this.known = null
   }
@@ -52,7 +55,8 @@ export class Registration {
     const { held, folderChoice } = owner
     const known = this.known ?? (yield* folder.facts())
     const wanted: [Fact['kind'], string][] = []
-    // A node of a cluster without `backup.state` may have the files of its shard's folder.
+    // A node with data but no `backup.state` is from 0.3.0 or earlier. In a cluster, its folder was its
+    // shard's ID.
     const origin = folderChoice.origin === UNSHARDED ? shardOf(folder.name) : folderChoice.origin
     if (isUnsharded(folder.name) || suffixOf(folder.name) !== '') {
       const isKin = origin !== null && (isUnsharded(folder.name) || shardOf(origin) === shardOf(folder.name))

@@ -1,6 +1,7 @@
 /**
- * Deletes what `spans.ts` does not keep, and only of the archiver's own deployment. A snapshot goes before
- * its parts and its log, so whatever an interruption leaves listed can still be restored.
+ * Deletes what `spans.ts` does not keep, and only within the archiver's own deployment and its predecessors
+ * (`ownership.ts`). A snapshot is deleted before its parts and its log, so whatever is still listed after an
+ * interruption can be restored. A deleted interval is recorded as a *hole*, which readers tell from damage.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import type { Log } from '../../shared/ports/log.ts'
@@ -48,9 +49,9 @@ import { StoredFolder } from './stored-folder.ts'
 
 /** Parts without a snapshot may be another primary's upload for this long. */
 const UPLOAD_MAX_MS = 24 * HOUR_MS
-/** For a predecessor that has recorded none. */
+/** The retention of a predecessor that has recorded none. */
 const DEFAULT_RETENTION_S = 7 * 86_400
-/** Of the flushes in a hole so many stay listed, so that an undo does not take an earlier one for them. */
+/** So many flushes stay listed in a hole. Otherwise an undo of the last flush would pick an earlier one. */
 const LOST_FLUSHES_MAX = 8
 const GO_LAST: readonly Fact['kind'][] = ['into', 'from', 'place']
 
@@ -90,7 +91,7 @@ export class Pruning {
     this.log = log
   }
 
-  /** Null if it is too early after a failover. */
+  /** Returns what is left of the history; null if a failover is too recent to prune safely. */
   *run(): Task<Window | null> {
     const { now, own } = this
     if (!(yield* this.isAlone())) return null
@@ -103,7 +104,11 @@ export class Pruning {
     return { fromMs: Math.max(cutMs, spans[0]?.fromMs ?? 0), cutMs: Math.max(cutMs, inheritedCutMs) }
   }
 
-  /** Without quorum writes, a failover can leave two primaries with one folder. */
+  /**
+   * Whether no other primary has lately archived to our folder. Without quorum writes a failover can leave
+   * two primaries, and each would delete snapshots that the other needs. Returns false if the two timelines
+   * follow each other, as after any failover, and throws if they overlap.
+   */
   private *isAlone(): Task<boolean> {
     const { nowMs, timeline } = this.now
     let segments: Segment[] = []
@@ -116,13 +121,13 @@ export class Pruning {
     const ours = segments.filter(each => each.timeline === timeline)
     const { firstMs } = segments.find(each => each.timeline === other.timeline)!
     const isPredecessor = ours.every(each => each.firstMs >= other.lastMs - QUIET_MS)
-    // A primary that is cut off from its members may still reach the store.
+    // We may be the replaced one: a primary that is cut off from its replicas may still reach the store.
     const isSuccessor = ours.every(each => each.lastMs <= firstMs)
     if (isPredecessor || isSuccessor) return false
     throw new StoreError(`Another primary archives to ${this.own.name} too, or a clock was set back`)
   }
 
-  /** Returns the end of the last hole. */
+  /** Deletes the spans that `plan` does not keep. Returns the end of the last hole. */
   private *thin(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
     const { now, own } = this
     if (now.bytesMax > 0) yield* own.weigh(spans)
@@ -143,8 +148,9 @@ export class Pruning {
     assert([front, ...inner].every(spares), 'no log is deleted that a kept snapshot leads to')
     const isYoung = bridgeMs > 0 || (spans[0] === kept[0] && holesIn(facts)[0]?.fromMs !== 0)
     const holes = (isYoung ? inner : [front, ...inner]).map(factOf)
-    // Until a hole is recorded, only its first snapshot tells where it begins, and a lack of log is damage.
-    // All else goes before, which makes room for the record in a full store.
+    // The order matters if we are interrupted. Until a hole is recorded, only its first snapshot shows where
+    // it begins, and missing log would look like damage; so those two are deleted after the record. The rest
+    // is deleted before it, which makes room for the record in a full store.
     const dropped = spans.filter(span => !kept.includes(span))
     const firsts = dropped.filter(span => inner.some(({ fromMs }) => fromMs === span.fromMs))
     for (const { fromMs, untilMs } of abandoned) {
@@ -167,8 +173,9 @@ export class Pruning {
   }
 
   /**
-   * The log before our first snapshot may continue a predecessor's, and stays as long as that. Else 0. An
-   * original that goes on beside us is no predecessor.
+   * After a move, the log before our first snapshot continues a snapshot of our predecessor, and must stay as
+   * long as that does. Returns the end of that log, or 0 if there is none to keep. If we are a copy and the
+   * original still runs, it is no predecessor.
    */
   private *bridgeEnd(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
     for (const name of valuesOf(facts, 'from')) {
@@ -181,7 +188,10 @@ export class Pruning {
     return 0
   }
 
-  /** Without a limit on the size, the window has all of their moments. */
+  /**
+   * The flushes and restarts of the other shards. To undo one, all shards must keep that moment. Without a
+   * limit on the size they do so anyway, and we need not look.
+   */
   private *peers(): Task<Events['peers']> {
     const { bytesMax, live } = this.now
     const [flushes, starts]: [Loss[], Fact[]] = [[], []]
@@ -218,9 +228,9 @@ export class Pruning {
   }
 
   /**
-   * Shards that have left the cluster, the deployment's predecessors, and the histories that its replicas
-   * have abandoned have no archiver. They go whole.
-   * Returns the end of the last one for which there was no room.
+   * Deletes expired folders that have no archiver of their own: those of shards that have left the cluster,
+   * of our predecessors, and of abandoned histories. Each is deleted whole. Returns the end of the latest
+   * history that was deleted for lack of room, or 0.
    */
   private *pruneEnded(spans: readonly Span[]): Task<number> {
     const { now } = this
@@ -238,13 +248,14 @@ export class Pruning {
       all.filter(each => abandonedFor(each, all) === origin)
     for (const branch of lineage.flatMap(branchesOf))
       if (isOver(branch, branch.endMs)) yield* this.erase(branch.folders)
-    // The oldest first, because it may be known only through the next.
+    // We delete the oldest first. Only the facts of its heir link it to us, so it would be orphaned without
+    // them.
     while (lineage.length > 1) {
       const oldest = lineage.at(-1)!
       const isWanted = (heir: Deployment): boolean =>
         !lineage.includes(heir) && nowMs - heir.beganMs <= retentionMsOf(heir)
       if (!isOver(oldest, succeededMs(oldest, lineage, all)) || claimantsOf(oldest, all).some(isWanted)) break
-      // Without it, nobody would delete them.
+      // Its abandoned histories are found only through it, so it stays until they have expired.
       if (branchesOf(oldest).some(branch => !isOver(branch, branch.endMs))) break
       yield* this.erase(oldest.folders)
       lineage.pop()
@@ -255,7 +266,9 @@ export class Pruning {
     return now.bytesMax > 0 && unshared.length > 1 ? yield* this.bound(unshared) : 0
   }
 
-  /** The latest first. */
+  /**
+   * Deletes the predecessors, given latest first, that exceed the size limit. Returns as `pruneEnded` does.
+   */
   private *bound(predecessors: readonly Deployment[]): Task<number> {
     const { bytesMax, live } = this.now
     const weighed: (Deployment & { bytes: number })[] = []

@@ -1,13 +1,14 @@
 /**
- * The slots of a shard, as an entry of its metadata. The bus is not in order with the log, so a restore could
- * not tell from it whether the keys of a slot are complete. The entry is brought up to date before each mark.
+ * The slots of a shard, as an entry of its metadata. A restore must know which slots the shard owned at a
+ * mark, and the messages of the cluster bus have no place in the log. So the primary updates this entry
+ * before each mark.
  */
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { formatRanges, parseRanges } from '../cluster/slot-ranges.ts'
 import type { Topology } from '../cluster/topology.ts'
 import type { Metadata } from '../engine/metadata/metadata.ts'
 
-/** The entry has the ranges of each, with semicolons between them. Any other slot is `foreign`. */
+/** The entry lists the slot ranges of these states, separated by semicolons. Any other slot is `foreign`. */
 const STATED = ['owned', 'migrating', 'importing', 'unassigned'] as const
 
 export type SlotState = (typeof STATED)[number] | 'foreign'
@@ -19,7 +20,7 @@ function stateOf(topology: Topology, slot: number): SlotState {
   return owner === null ? 'unassigned' : 'foreign'
 }
 
-/** On a primary. */
+/** Updates the entry. Only a primary calls this. */
 export function logClaim(metadata: Metadata, topology: Topology): void {
   const { shardId } = topology.myself
   const slots = Map.groupBy(new Uint8Array(SLOT_COUNT).keys(), slot => stateOf(topology, slot))
@@ -29,12 +30,12 @@ export function logClaim(metadata: Metadata, topology: Topology): void {
   if (metadata.get('backup-slots', shardId) !== text) metadata.set('backup-slots', shardId, text)
 }
 
-/** The shard whose data this is. */
+/** The ID of the shard that has logged the entry, and so the one whose data this server has. */
 export function claimant(metadata: Metadata): string | undefined {
   return metadata.entries('backup-slots')[0]?.[0]
 }
 
-/** By slot. */
+/** The state of each slot, indexed by its number. */
 export function readClaim(metadata: Metadata): SlotState[] {
   const states = new Array<SlotState>(SLOT_COUNT).fill('foreign')
   const texts = metadata.entries('backup-slots')[0]?.[1].split(';') ?? []

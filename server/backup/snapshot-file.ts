@@ -1,5 +1,5 @@
 /**
- * The RDB file of a snapshot on its way to the store. It is written to the local disk first: a walk that
+ * The RDB file of a snapshot on its way to the store. It is written to the local disk first: a snapshot that
  * waited for the store would hold up saves and full syncs, and keep old values in memory.
  */
 
@@ -18,18 +18,21 @@ import type { Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
 import { StoreError } from './store.ts'
 
-/** Servers may share a directory. */
+/** The name has the port in it, because servers may share a directory. */
 export function scratchName({ store }: Server, files: Files): string {
   return files.resolve(`temp-backup-${store.number('port') || store.number('tls-port')}`)
 }
 
-/** What a crash has left may be as large as the data, and this server may never archive again. */
+/** Runs at each start. A crash may have left a file as large as the data, and we may never archive again. */
 export function removeScratchFiles(server: Server, files: Files): void {
   const name = scratchName(server, files)
   for (const ending of ['', '.part', '.spool']) attempt(() => files.removeNow(name + ending))
 }
 
-/** A scratch file has no name, so there is nothing to keep or to repair. Returns the error to throw. */
+/**
+ * Reports damage and its repair at once, since a scratch file is simply discarded. Returns the error to
+ * throw.
+ */
 export function damagedScratch({ damage }: Server, path: string, what: string, next: string): StoreError {
   damage.found(path, what, next)
   damage.mended(path)
@@ -47,7 +50,7 @@ export class SnapshotFile implements Walker {
   private image: ImageFile | null = null
   private file: OpenFile | null = null
   private written: Summed = { size: 0, sum: 0 }
-  /** What `read` has returned of it. */
+  /** The size and checksum of what `read` has returned so far. */
   private taken: Summed = this.written
 
   constructor(server: Server, disk: Disk, files: Files, background: Background, snapshots: SnapshotQueue) {
@@ -64,7 +67,7 @@ export class SnapshotFile implements Walker {
     return !loading && !shuttingDown && this.snapshots.admits(this)
   }
 
-  /** The walk may have been waiting for a delay that is over now. */
+  /** Continues the snapshot, which may have been waiting for `rdb-key-save-delay`. */
   tick(): void {
     if (this.image !== null) this.wake()
   }
@@ -104,7 +107,9 @@ export class SnapshotFile implements Walker {
     return this.written.size
   }
 
-  /** The file loses its name, so that it ends with the process. It may be discarded meanwhile. */
+  /**
+   * Opens and unlinks the file, so that it disappears with the process. `discard` may be called meanwhile.
+   */
   private open(name: string, done: Done): void {
     const { files, image } = this
     files.open(name, 'read', (error, file) => {

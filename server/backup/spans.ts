@@ -1,16 +1,18 @@
 /**
- * What retention keeps, as a pure decision (docs/backups.md, "What is kept"). The unit is a span: a snapshot
- * with the log up to the next one.
+ * What retention keeps, as a pure decision (docs/backups.md, "What is kept"). The unit is a *span*: a
+ * snapshot with the log up to the next one. The *window* is the latest spans, as far as age and size allow.
+ * An *undo point* is an older span that is kept because it has the state just before a flush, a restore or a
+ * loss of keys.
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { type Fact, holesIn, type Interval } from './facts.ts'
 import { HOUR_MS, QUIET_MS, type StoredFlush, type StoredRestore, type StoredSnapshot } from './layout.ts'
 
-/** The size never takes the last span but one: the last may have no log yet. */
+/** The size limit always leaves so many spans, because the last one may have no log yet. */
 const SPANS_MIN = 2
-/** Undo points may take this many times `backup-max-size`, or the largest of them. */
+/** Undo points may take this many times `backup-max-size`, or this many times the largest of them. */
 const UNDO_FACTOR = 4
-/** Restores with shorter pauses are tries to mend one mistake. */
+/** Restores that follow each other within this time count as attempts to mend one mistake. */
 const SERIES_MS = HOUR_MS
 /** The time that an operator has to correct a clock that has leapt, unless the retention is shorter. */
 const LEAP_GRACE_MS = 24 * HOUR_MS
@@ -29,16 +31,19 @@ export interface Limits {
   readonly bytesMax: number
   /** The time of the snapshot that the archiver's log follows, or now. */
   readonly currentMs: number
-  /** With quorum writes no other server can be a primary, and archive beside us. */
+  /** True with quorum writes, where no second primary can archive beside us. */
   readonly isSole: boolean
 }
 
-/** Each in the order of time. */
+/** Each list is in the order of time. */
 export interface Events {
   readonly flushes: readonly StoredFlush[]
   readonly restores: readonly StoredRestore[]
   readonly facts: readonly Fact[]
-  /** Of the cluster's other shards, in any order. A moment can be restored only if all shards have it. */
+  /**
+   * The events of the cluster's other shards, in any order. A moment can be restored only if all shards have
+   * it.
+   */
   readonly peers: { readonly flushes: readonly Loss[]; readonly starts: readonly Fact[] }
 }
 
@@ -68,14 +73,20 @@ export function spansOf(snapshots: readonly StoredSnapshot[], facts: readonly Fa
   })
 }
 
-/** A span that has lately passed over the whole retention, by a step of the clock or a long stop. */
+/**
+ * A span that has ended lately and is longer than the retention: the clock has leapt, or the servers were
+ * down.
+ */
 function leapIn(spans: readonly Span[], { nowMs, intervalMs, retentionMs }: Limits): Span | undefined {
   const usualMs = Math.max(retentionMs, 2 * (intervalMs + QUIET_MS))
   const sinceMs = nowMs - Math.min(retentionMs, LEAP_GRACE_MS)
   return spans.slice(0, -1).findLast(({ fromMs, untilMs }) => untilMs - fromMs > usualMs && untilMs > sinceMs)
 }
 
-/** At most two intervals past an earlier snapshot, so that a leap ends no history. */
+/**
+ * The time by which backups expire. It is at most two snapshot intervals after an earlier snapshot. Otherwise
+ * a clock that leaps forward would make the whole history expire at once.
+ */
 export function trustedNow(spans: readonly Span[], limits: Limits, beganMs = 0): number {
   const earlierMs = (leapIn(spans, limits) ?? spans.at(-2))?.fromMs ?? beganMs
   return Math.min(limits.nowMs, earlierMs + 2 * limits.intervalMs)
@@ -108,16 +119,17 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
   const { bytesMax, currentMs, intervalMs, isSole, nowMs, retentionMs } = limits
   if (spans.length < SPANS_MIN) return { kept: spans, abandoned: [] }
   const cutoffMs = trustedNow(spans, limits) - retentionMs
-  // The last snapshot before the cutoff may be that of a server which was a primary for a moment. The one
-  // that the real history needs there is at most an interval older.
+  // Without quorum writes, the last snapshot before the cutoff may come from a server that was a second
+  // primary for a moment. The snapshot that the real history needs is at most one interval older, so we keep
+  // that much more.
   const young = spans.filter(({ untilMs }) => untilMs > cutoffMs - (isSole ? 0 : intervalMs))
-  // What a wrong clock has left in the future takes no room from the present.
+  // Spans that a wrong clock has dated in the future are kept, but do not count against the size limit.
   const window = young.filter(({ fromMs }) => fromMs <= nowMs)
   let bytes = window.reduce((sum, span) => sum + span.bytes, 0)
   while (bytes > bytesMax && window.length > SPANS_MIN && window[0]!.fromMs < currentMs)
     bytes -= window.shift()!.bytes
   const { points, restarts } = undoPoints(spans, events, cutoffMs, isSole)
-  // Whoever restores is looking for a moment, and the first try may be wrong.
+  // An operator's first restore may pick the wrong moment. So the spans before it stay too, if there is room.
   const searched = young.filter(({ fromMs }) => fromMs <= (events.restores.at(-1)?.timeMs ?? 0))
   const isOutside = (span: Span): boolean => span.fromMs < (window[0]?.fromMs ?? 0)
   const wanted = [...new Set(points)].filter(isOutside)
@@ -133,7 +145,10 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
   }
 }
 
-/** The most needed first. `restarts` are the states before starts that seem to have lost nothing. */
+/**
+ * The undo points, the most needed first. `restarts` are the spans before restarts that seem to have lost no
+ * keys; they are kept only if there is room.
+ */
 function undoPoints(
   spans: readonly Span[],
   { facts, flushes, restores, peers }: Events,
@@ -150,7 +165,7 @@ function undoPoints(
   })
   const losses: Loss[] = [...flushes.filter(isLoss), ...emptied].sort(oldestFirst)
   const shared = peers.flushes.filter(isLoss).sort(oldestFirst)
-  // A further try of an interrupted restore overwrites only the work of the first.
+  // A repeated attempt of one restore needs no undo point: it overwrites only what the first attempt wrote.
   const begun = restores
     .filter((each, n) => isRecent(each) && each.id !== restores[n - 1]?.id)
     .map(each => ({ ...each, keys: at(each)[0]?.snapshot.keys ?? 0 }))
@@ -161,13 +176,14 @@ function undoPoints(
     begun.findLast(({ timeMs }, n) => timeMs - (begun[n - 1]?.timeMs ?? 0) > SERIES_MS),
     begun.at(-1),
     sources.at(-1),
-    // The number of keys says little about their worth, and the first mistake is the cause of the others.
+    // The oldest loss counts even if it is small: few keys may be precious, and later losses often follow
+    // from it.
     losses[0],
     shared.at(-1),
     shared.toSorted(greatestFirst)[0],
   ].map(at)
   const others = [...[...losses, ...begun, ...shared].sort(greatestFirst), ...sources]
-  // That shard has stopped some time before it started.
+  // Another shard has stopped some time before its restart, so `restarts` also gets the span before that one.
   const ofPeers = peers.starts.filter(isRecent).flatMap(at)
   return {
     points: [...urgent.flatMap(each => each.slice(0, 1)), ...urgent.flat(), ...others.flatMap(at)],
@@ -183,7 +199,10 @@ function greatestFirst(a: Loss, b: Loss): number {
   return b.keys - a.keys
 }
 
-/** The spans from which that state is rebuilt. They are several where a snapshot may be a rival's. */
+/**
+ * The spans that a restore of that instant needs. If the nearest snapshot may come from a second primary, the
+ * spans back to a trustworthy one are included.
+ */
 function spansFor(
   { timeMs, timeline, offset = 0 }: Instant,
   spans: readonly Span[],

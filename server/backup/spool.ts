@@ -1,6 +1,6 @@
 /**
  * The bytes of the held log. The newest are in the command log's memory. When the store or the archiver falls
- * behind, the oldest move to files without a name, which end with the process and need no sync. Their
+ * behind, the oldest move to unlinked files, which disappear with the process and need no sync. Their
  * checksums stay in memory.
  */
 import { assert } from '../../shared/bytes/assert.ts'
@@ -17,9 +17,9 @@ import { damagedScratch, scratchName } from './snapshot-file.ts'
 export const MEMORY_SHARE = 1 / 2
 const PIECE_SHARE = 1 / 8
 const PIECE_BYTES_MAX = 16 * 2 ** 20
-/** Room is given back file by file, and `backup-spool-size` is divided into this many. */
+/** Disk space is freed one file at a time, so `backup-spool-size` is divided into this many files. */
 const FILES = 16
-/** Of the disk, it leaves this much free, and room for two copies of the data. */
+/** The spool leaves this much of the disk free, in addition to room for two copies of the data. */
 const FREE_BYTES_MIN = 2 ** 30
 const BLOCK_BYTES = 256 * 1024
 
@@ -34,7 +34,7 @@ interface Extent {
 }
 
 export class Spool implements LogReader {
-  /** Of the first byte that is not in a file; -1 while nothing is held. */
+  /** The offset of the first byte that is only in memory; -1 while nothing is held. */
   offset = -1
   /** Why the last piece was not written; '' if it was, or if the store has taken log since. */
   problem = ''
@@ -46,7 +46,10 @@ export class Spool implements LogReader {
   private readonly files: Files
   private readonly lane: Lane
   private readonly extents: Extent[] = []
-  /** Rises when the bytes that are being written may no longer be those at their offset. */
+  /**
+   * Counts the calls of `clear`. A write that was running during one has bytes of a log that we no longer
+   * hold.
+   */
   private clearings = 0
 
   constructor(server: Server, files: Files, lane: Lane) {
@@ -116,7 +119,10 @@ export class Spool implements LogReader {
     if (!this.isWriting) runTask(this.writePieces(isDue))
   }
 
-  /** That the bytes from `offset` to the end of the log are here, each in one place. */
+  /**
+   * Asserts that the files and the memory hold the log from `offset` to its end, without a hole or an
+   * overlap.
+   */
   check(offset: number): void {
     let at = this.extents[0]?.start ?? this.offset
     assert(at <= offset && offset <= this.offset, 'the spool has the beginning of the held log')
@@ -182,7 +188,8 @@ export class Spool implements LogReader {
     try {
       const written = yield* this.call<number>(done => extent.file.write(bytes, 0, bytes.length, done))
       if (written < bytes.length) throw new FileError('ENOSPC', 'The disk is full')
-      // Meanwhile the store may have taken these bytes, or the ones before them.
+      // During the write, the spool may have been cleared, or an upload may have released these bytes or
+      // their file.
       if (
         clearings !== this.clearings ||
         this.offset >= end ||

@@ -2,7 +2,7 @@
 
 /** What retention has left. */
 export interface Window {
-  /** From here on it has deleted nothing; 0 if that is not known yet. */
+  /** Retention has deleted nothing after this time; 0 if that is not known yet. */
   readonly fromMs: number
   /** The end of the last history that it has deleted, or 0. */
   readonly cutMs: number
@@ -19,10 +19,10 @@ export const NO_UPKEEP: Upkeep = { fromMs: 0, cutMs: 0, problem: '' }
 export interface BackupStatus {
   /** An absolute path, or a URL. */
   readonly location: string
-  /** Within it; null in a cluster before the shard has had slots. */
+  /** The folder within that location; null in a cluster until the shard has had slots. */
   readonly folder: string | null
   readonly isArchiving: boolean
-  /** Of the log that may not be in the store yet: in memory, and on the local disk. */
+  /** The size of the log that may not be in the store yet: in memory, and on the local disk. */
   readonly heldBytes: number
   readonly spooledBytes: number
   /** Why archiving fails; '' if it does not. A primary also tells that of its replica. */
@@ -38,7 +38,7 @@ export interface BackupStatus {
     readonly restorableMs: number
     /** The time since then, or since the first write could have been made. */
     readonly ageMs: number
-    /** That of the last archived mark, if it is known. */
+    /** The timeline of the last archived mark, if it is known. */
     readonly timeline: string | null
     readonly snapshotMs: number
     /** How far back retention has deleted nothing; null until it has looked. */

@@ -38,7 +38,7 @@ export class StoredFolder {
     return this.lane.ask('put', `${this.name}/${factName(fact)}`, Buffer.from(text))
   }
 
-  /** Counts the bytes of each. */
+  /** Adds the size of each span's snapshot and log to its `bytes`. */
   *weigh(spans: readonly Span[]): Task {
     for (const span of spans)
       for (const part of yield* this.list(`parts/${span.snapshot.upload}`)) span.bytes += onDisk(part)
@@ -64,7 +64,7 @@ export class StoredFolder {
       if (goes(name)) yield* this.removeIn(`parts/${name}`, () => true)
   }
 
-  /** The segments that have no mark outside of it, or at its ends. */
+  /** Deletes the segments whose marks all lie strictly within the interval. */
   *removeLog({ fromMs, untilMs }: Interval): Task {
     const isWithin = (name: string): boolean => timeIn(name) < untilMs && Number(name.split('-')[1]) > fromMs
     for (const { name } of yield* this.list('log'))
@@ -72,12 +72,12 @@ export class StoredFolder {
         yield* this.removeIn(`log/${name}`, isWithin)
   }
 
-  /** The lists of flushes and restores. */
+  /** Deletes the objects that list the flushes and restores before that time. */
   *removeEvents(untilMs: number): Task {
     for (const path of ['flushes', 'restores']) yield* this.removeIn(path, name => timeIn(name) < untilMs)
   }
 
-  /** All but the facts, which say whose it is. */
+  /** Deletes everything but the facts, which say whose folder it is. */
   *removeHistory(): Task {
     const isOurs = (name: string): boolean => Number.isFinite(timeIn(name))
     yield* this.removeIn('snapshots', isOurs)

@@ -1,7 +1,8 @@
 /**
- * Whose backups have which time, and when keys were last flushed. As metadata it reaches the other site
- * with the data, and does not depend on any store. By it a restore chooses a history, and notices that one
- * lacks the last flush. A deployment without a second site has the epoch 0.
+ * With two sites, each archives only while it is active. A *term* says which site that was in a site epoch,
+ * where its backups are, and when keys were last flushed there. Terms are metadata, so they reach the other
+ * site with the data, without any store. A restore uses them to choose the right site's history, and to
+ * notice that a history lacks the last flush. A deployment without a second site has the epoch 0.
  */
 import type { Metadata } from '../engine/metadata/metadata.ts'
 
@@ -9,7 +10,7 @@ import type { Metadata } from '../engine/metadata/metadata.ts'
 export interface Term {
   readonly epoch: number
   readonly sinceMs: number
-  /** Of the last flush in it that has deleted keys; or 0. */
+  /** The time of the term's last flush that has deleted keys, or 0. */
   readonly flushMs: number
   /** Its `deployment-id`. */
   readonly site: string
@@ -20,7 +21,10 @@ export interface Term {
 
 const EPOCHS_KEPT = 256
 
-/** On a primary that may add to its log. Keeps the beginning and the flush of an entry that exists. */
+/**
+ * Logs the term. If this site has an entry for the epoch already, its beginning and its last flush are kept.
+ * The primary must be allowed to append.
+ */
 export function logTerm(metadata: Metadata, now: Term): void {
   const name = String(now.epoch)
   const stored = metadata.get('backup-term', name)
@@ -29,7 +33,7 @@ export function logTerm(metadata: Metadata, now: Term): void {
   const text = JSON.stringify({ ...now, sinceMs, flushMs: now.flushMs || flushMs })
   if (text === stored) return
   metadata.set('backup-term', name, text)
-  // Later ones have come with the data of another deployment.
+  // Entries of later epochs can only have come with the data of another deployment.
   for (const [epoch] of metadata.entries('backup-term'))
     if (+epoch > now.epoch || +epoch <= now.epoch - EPOCHS_KEPT) metadata.delete('backup-term', epoch)
 }

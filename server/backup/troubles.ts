@@ -10,12 +10,12 @@ export class Troubles {
   /** Why uploads fail; '' if they do not. */
   problem = ''
   upkeep: Upkeep = NO_UPKEEP
-  /** What the marks have said of the history. */
+  /** By the last marks: `whole` if they have a progress, and `broken` if they had one and have lost it. */
   history: 'unknown' | 'whole' | 'broken' = 'unknown'
   gaps = 0
   lastGapMs = 0
   private folder = ''
-  /** The time of the last snapshot in the folder before. */
+  /** After a change of the folder, the time of the last snapshot in the former one. */
   private inheritedMs = 0
   private readonly log: Pick<Log, 'notice' | 'warning'>
 
@@ -29,7 +29,8 @@ export class Troubles {
   }
 
   watchForGap({ folder, progress, timeMs }: Mark): void {
-    // A new folder needs a snapshot of its own, but its log goes on from that of the last.
+    // Marks in a new folder first repeat the old folder's progress, and then have none until its own snapshot
+    // is stored. That is no gap, because its log continues that of the old folder.
     if (folder !== this.folder && this.history === 'whole') this.inheritedMs = progress?.snapshotMs ?? 0
     this.folder = folder
     if (progress !== null) this.history = progress.snapshotMs === this.inheritedMs ? 'unknown' : 'whole'
