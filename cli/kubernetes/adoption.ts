@@ -59,7 +59,7 @@ async function moveNodes(pod: OwnPod, former: string, log: (text: string) => voi
   const primary = nodes.find(({ id }) => id === nodes.find(({ flags }) => flags & NodeFlag.myself)!.primary)
   const look = async (): Promise<string | null> => {
     using server = await contact(pod, 'server', { host: primary!.hostname, port: pod.port })
-    return (await server.info('persistence')).loading === '0' ? null : `${server.host} is loading its data`
+    return (await server.info('persistence')).isLoading ? `${server.host} is loading its data` : null
   }
   if (primary?.hostname) await until(look, { ...FOREVER, tell: log })
   let moved = formatNodesFile({ ...file, nodes }, pod.secure !== null)

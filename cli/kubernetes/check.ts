@@ -74,15 +74,15 @@ function sentinelSteps(env: NodeJS.ProcessEnv, log: (text: string) => void): Ste
       ...service.map(url => wayAtUrl(url, site, target)),
       (await directWay(site, target))!,
     ])
-    if (why === null) writtenOffset = Number((await c.info('replication')).master_repl_offset)
+    if (why === null) writtenOffset = (await c.info('replication')).offset
     return why
   })
   const steps: Step[] = [['the primary takes writes at its Service, and through the sentinels', write]]
   const mode = env.HOLDFAST_QUORUM_WRITES
   if (mode) {
     const work = askingPrimary(async c => {
-      const info = await c.info('quorum')
-      return info.quorum_trouble || expected(`${info.quorum_mode} ${info.quorum_state}`, `${mode} leader`)
+      const { quorumMode, quorum } = await c.info('quorum')
+      return quorum?.trouble || expected(`${quorumMode} ${quorum?.state}`, `${mode} leader`)
     })
     steps.push([`the primary leads a sync set in the mode ${mode}`, work])
   }

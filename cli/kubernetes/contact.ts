@@ -2,8 +2,8 @@
  * How a pod asks another process. The tools' survey would do, but a pod becomes its server or sentinel, and
  * would keep all that code in memory for life.
  */
-import { type Fields, parseInfo } from '../../shared/health/fields.ts'
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
+import { type Info, readInfo } from '../deployment/info.ts'
 import { Mistake } from '../mistake.ts'
 import type { Credentials } from './pod.ts'
 
@@ -12,7 +12,7 @@ export const ANSWER_MS = { quick: 1000, patient: 5000 } as const
 /** Silence and an error reply are Mistakes that name the peer. */
 export interface Contact extends Peer, Disposable {
   ask(...words: string[]): Promise<Answer>
-  info(...sections: string[]): Promise<Fields>
+  info(...sections: string[]): Promise<Info>
 }
 
 export async function contact(
@@ -28,12 +28,12 @@ export async function contact(
   const talk = await Conversation.open({ host, port }, withinMs, login, secure).catch(fail)
   const ask: Contact['ask'] = (...words) =>
     talk.ask(...words).then(answer => (answer instanceof Error ? fail(answer) : answer), fail)
-  const info: Contact['info'] = async (...sections) => parseInfo(String(await ask('INFO', ...sections)))
+  const info: Contact['info'] = async (...sections) => readInfo(String(await ask('INFO', ...sections)))
   return { host, port, ask, info, [Symbol.dispose]: () => talk.close() }
 }
 
 /** The sections `replication` and `keyspace`. */
-export async function infoOf(credentials: Credentials, peer: Peer): Promise<Fields> {
+export async function infoOf(credentials: Credentials, peer: Peer): Promise<Info> {
   using server = await contact(credentials, 'server', peer, ANSWER_MS.patient)
   return await server.info('replication', 'keyspace')
 }

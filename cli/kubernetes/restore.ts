@@ -1,5 +1,6 @@
 /** The hook that fills a new release from a backup: `holdfast restore`, as soon as that takes writes. */
 import { Connections } from '../deployment/connections.ts'
+import { serves } from '../deployment/model.ts'
 import { surveySite } from '../deployment/survey.ts'
 import { until } from '../operation/patience.ts'
 import { readTarget } from '../tools/connect/target.ts'
@@ -20,11 +21,12 @@ async function obstacle(env: NodeJS.ProcessEnv, flags: TargetFlags): Promise<str
   }
   const target = readTarget(undefined, flags, 'server')
   const { primary } = await Connections.with(target, surveySite)
-  const info = primary?.answer ?? {}
-  if (info instanceof Error) return info.message
-  if (info.role !== 'master' || info.loading === '1') return 'there is no primary'
-  if ((info.deployment_state ?? 'confirmed') !== 'confirmed') return 'it is not founded'
-  return (info.quorum_state ?? 'leader') === 'leader' ? null : 'there is no sync set'
+  if (primary?.answer instanceof Error) return primary.answer.message
+  const info = primary?.info
+  if (info?.role !== 'primary' || info.isLoading) return 'there is no primary'
+  if ((info.deploymentState ?? 'confirmed') !== 'confirmed') return 'it is not founded'
+  if (info.quorum?.isLeader === false) return 'there is no sync set'
+  return serves(primary) ? null : info.authority.reason
 }
 
 export async function restoreRelease(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<void> {

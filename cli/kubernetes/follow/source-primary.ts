@@ -147,8 +147,8 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
 
   private async runIdOfPrimary(peer: Peer): Promise<string> {
     using server = await contact(this.source, 'server', peer)
-    const { role, run_id: runId } = await server.info()
-    if (role !== 'master') throw new Error(`${nameOf(peer)} is no primary`)
+    const { role, runId } = await server.info()
+    if (role !== 'primary') throw new Error(`${nameOf(peer)} is no primary`)
     return runId!
   }
 

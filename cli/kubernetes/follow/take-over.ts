@@ -12,8 +12,8 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { addressIn, type Fields, listedReplicas } from '../../../shared/health/fields.ts'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
+import type { Info } from '../../deployment/info.ts'
 import { ANSWER_MS, type Contact, contact } from '../contact.ts'
 import { findPrimary, samePeer } from '../find-primary.ts'
 import { askServer, isOutside, noteNow } from '../last-primary.ts'
@@ -69,8 +69,8 @@ async function perform(pod: Pod, peers: readonly Peer[], source: Source | null, 
   for (const peer of peers) servers.push(open.use(await contact(pod, 'server', peer, ANSWER_MS.patient)))
   const infos = await Promise.all(servers.map(server => server.info()))
   // The sentinels have finished an earlier run.
-  if (infos.some(({ role }) => role === 'master')) return
-  const isBegun = infos.some(info => !isOutside({ host: info.master_host! }))
+  if (infos.some(({ role }) => role === 'primary')) return
+  const isBegun = infos.some(({ link }) => !isOutside(link!))
   if (source === null || isBegun) {
     if (!isBegun) requireData(servers, infos)
     return await promote(pod, servers)
@@ -113,7 +113,7 @@ async function perform(pod: Pod, peers: readonly Peer[], source: Source | null, 
 /** The replicas that the source's sentinels could promote. Those of this release announce no port. */
 async function heirsOf(old: Contact, { sentinels }: SourcePrimary): Promise<Peer[]> {
   if (sentinels.view === null) return []
-  const linked = listedReplicas(await old.info('replication')).map(addressIn)
+  const linked = (await old.info('replication')).replicas
   return [...linked, ...sentinels.replicas].filter(
     (peer, at, all) =>
       peer.port > 0 &&
@@ -127,15 +127,15 @@ async function heirsOf(old: Contact, { sentinels }: SourcePrimary): Promise<Peer
  * promoted. One that is still a replica once it is paused has taken no write of its own, and never will.
  */
 async function pauseHeirs(old: Contact, heirs: readonly Contact[]): Promise<void> {
-  const end = Number((await old.info()).master_repl_offset)
+  const end = (await old.info()).offset
   // A run that was killed may have left them paused.
   await Promise.all(heirs.map(endPause))
   const obstacle = await obstacleAfter(CAUGHT_UP_WITHIN_MS, heirs, info =>
-    info.master_link_status === 'up' && Number(info.slave_repl_offset) < end ? 'is behind its primary' : null,
+    info.link?.isUp && info.appliedOffset < end ? 'is behind its primary' : null,
   )
   if (obstacle !== null) throw new Error(obstacle)
   await Promise.all(heirs.map(heir => pauseWrites(heir)))
-  for (const heir of heirs) if ((await heir.info()).role === 'master') throw new Error(FAILING_OVER)
+  for (const heir of heirs) if ((await heir.info()).role === 'primary') throw new Error(FAILING_OVER)
 }
 
 /** On a new connection, because the failure may have been that of the first. */
@@ -153,7 +153,7 @@ async function promote(pod: Pod, [own, ...others]: readonly Contact[]): Promise<
   await pauseWrites(own!, PROMOTED_WITHIN_MS)
   await Promise.all(others.map(({ ask }) => ask('REPLICAOF', pod.host, String(pod.port))))
   // Once linked, they guard their data if this server restarts with less.
-  await obstacleAfter(LINKED_WITHIN_MS, others, info => (info.master_link_status === 'up' ? null : 'down'))
+  await obstacleAfter(LINKED_WITHIN_MS, others, info => (info.link?.isUp ? null : 'down'))
   noteNow(pod)
   await own!.ask('REPLICAOF', 'NO', 'ONE')
   await endPause(own!)
@@ -161,26 +161,24 @@ async function promote(pod: Pod, [own, ...others]: readonly Contact[]): Promise<
 
 /** Waits until the servers have all that the source has now. */
 async function catchUp(source: Contact, servers: readonly Contact[]): Promise<void> {
-  const { role, master_replid: id, master_repl_offset: end } = await source.info()
-  if (role !== 'master') throw new Error(`${source.host}:${source.port} is no primary`)
+  const { role, replicationId, offset: end } = await source.info()
+  if (role !== 'primary') throw new Error(`${source.host}:${source.port} is no primary`)
   const obstacle = await obstacleAfter(CAUGHT_UP_WITHIN_MS, servers, info => {
-    if (info.master_link_status !== 'up') return 'has no link to the source, or is still copying; see its log'
-    if (info.master_replid !== id) return 'follows another server behind that address'
+    if (!info.link?.isUp) return 'has no link to the source, or is still copying; see its log'
+    if (info.replicationId !== replicationId) return 'follows another server behind that address'
     // After a full sync its files have the data only when that has ended.
-    if (info.aof_rewrite_in_progress === '1') return 'is still writing its append only file'
-    const behind = Number(end) - Number(info.slave_repl_offset)
+    if (info.files.isRewriting) return 'is still writing its append only file'
+    const behind = end - info.appliedOffset
     return behind > 0 ? `is ${behind} bytes behind` : null
   })
   if (obstacle !== null) throw new Error(obstacle)
 }
 
 /** Without the source, this server must not replace better copies. */
-function requireData(servers: readonly Contact[], infos: readonly Fields[]): void {
-  const hasKeys = (info: Fields): boolean => Object.keys(info).some(name => /^db\d+$/.test(name))
-  if (infos[0]!.loading === '1' || infos[0]!.master_sync_in_progress === '1')
-    throw new Error('this server is still loading')
-  const offset = (info: Fields): number => (hasKeys(info) ? Number(info.slave_repl_offset) : -1)
-  if (infos[0]!.master_link_status === 'up') return
+function requireData(servers: readonly Contact[], infos: readonly Info[]): void {
+  if (infos[0]!.isLoading || infos[0]!.isInFullSync) throw new Error('this server is still loading')
+  const offset = (info: Info): number => (info.keys > 0 ? info.appliedOffset : -1)
+  if (infos[0]!.link?.isUp) return
   const best = infos.reduce((a, b) => (offset(b) > offset(a) ? b : a))
   if (best === infos[0]) return
   const { host } = servers[infos.indexOf(best)]!
@@ -191,7 +189,7 @@ function requireData(servers: readonly Contact[], infos: readonly Fields[]): voi
 async function obstacleAfter(
   ms: number,
   servers: readonly Contact[],
-  judge: (info: Fields) => string | null,
+  judge: (info: Info) => string | null,
 ): Promise<string | null> {
   for (const deadline = performance.now() + ms; ; await sleep(POLL_MS)) {
     const found = await Promise.all(servers.map(async server => judge(await server.info())))

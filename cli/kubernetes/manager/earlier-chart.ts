@@ -41,8 +41,8 @@ export async function askEarlierServer(
       ...parsePairs(await server.ask('CONFIG', 'GET', '*')),
       ...(maxmemory && { maxmemory }),
     }
-    const { used_memory: used } = await server.info('memory')
-    const needs = needsOf(Number(used), config['maxmemory-policy'] !== 'noeviction')
+    const { used } = (await server.info('memory')).memory
+    const needs = needsOf(used, config['maxmemory-policy'] !== 'noeviction')
     return { found: foundIn(directive => config[directive] ?? ''), needs }
   }
   for (const pod of pods.filter(each => each.component === 'server' && each.isReady && !each.isManaged)) {

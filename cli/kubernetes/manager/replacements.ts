@@ -68,7 +68,7 @@ export class Replacements {
     const { env } = this
     const isPrimary = async ({ component, name }: ReleasePod): Promise<boolean> => {
       const peer = { host: `${name}.${env.HOLDFAST_DOMAIN}`, port: requiredNumber(env, 'HOLDFAST_PORT') }
-      return component === 'server' && (await infoOf(readCredentials(env), peer)).role === 'master'
+      return component === 'server' && (await infoOf(readCredentials(env), peer)).role === 'primary'
     }
     const roles = await Promise.all(pods.map(isPrimary))
     return pods.findLast((_, at) => !roles[at]) ?? pods[0]!

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { wordsOf } from '../../../shared/bytes/ascii.ts'
 import { ROLE_CHANNEL, type RoleNews } from '../../../shared/io/process/role-news.ts'
-import { readRecord } from '../../../shared/replication/deployment.ts'
+import type { Info } from '../../deployment/info.ts'
 import { infoOf } from '../contact.ts'
 import { samePeer } from '../find-primary.ts'
 import { isAbroad } from '../last-primary.ts'
@@ -81,18 +81,18 @@ class Keeper {
     const pod = readPod(this.env)
     const pods = [...this.listed('server', data), ...this.listed('sentinel', data)]
     const info = await infoOf(pod, pod)
-    const isStandby = info.site_role === 'standby'
+    const isStandby = info.site?.role === 'standby'
     // A primary that the release no longer has is about to hand over.
-    if ((info.role !== 'master' && !isStandby) || !pods.some(each => samePeer(each, pod))) return false
-    if (info.deployment_state !== (isStandby ? 'recorded' : 'confirmed')) {
-      if (!info.site_role) await this.found(pod, pods, mark, info.deployment_state)
+    if ((info.role !== 'primary' && !isStandby) || !pods.some(each => samePeer(each, pod))) return false
+    if (info.deploymentState !== (isStandby ? 'recorded' : 'confirmed')) {
+      if (info.site === null) await this.found(pod, pods, mark, info.deploymentState)
       return false
     }
     if (mark === 'unset') await this.roster.setMark()
-    const { members, generation, version } = readRecord(info.deployment_record)!
+    const { members, generation, version } = info.record!
     if (isAsWanted(members, pods)) {
       const active = data === null ? standbyOf(this.env) : data['standby-of']
-      if (active && !info.site_role) {
+      if (active && info.site === null) {
         await this.pair(pods, active)
         return false
       }
@@ -105,7 +105,12 @@ class Keeper {
     return false
   }
 
-  private async found(pod: Pod, pods: Members, mark: Reading['mark'], state = ''): Promise<void> {
+  private async found(
+    pod: Pod,
+    pods: Members,
+    mark: Reading['mark'],
+    state: Info['deploymentState'],
+  ): Promise<void> {
     const isEmpty = state === 'unfounded'
     if (mark === 'set' && state !== 'unrecorded') {
       if (isEmpty)

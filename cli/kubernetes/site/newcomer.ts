@@ -44,9 +44,8 @@ export async function awaitPairing(
 
 /** A release with keys of its own can never be paired, and a mistaken value must not stop it. */
 async function mayServe(env: NodeJS.ProcessEnv, server: Peer): Promise<boolean> {
-  const info = await infoOf(readSentinels(env), server)
-  if (info.site_role) return info.site_role !== 'standby' || info.site_has_data === '1'
-  return Object.keys(info).some(name => /^db\d+$/.test(name))
+  const { site, keys } = await infoOf(readSentinels(env), server)
+  return site === null ? keys > 0 : site.role !== 'standby' || site.hasData
 }
 
 /** Whether clients may be led to the primary that the sentinels name. */

@@ -3,11 +3,10 @@
 import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { comparable } from '../../../shared/acl/words.ts'
-import { parsePairs, product } from '../../../shared/health/fields.ts'
-import { answerOf } from '../../../shared/health/observation.ts'
+import { parsePairs } from '../../../shared/health/fields.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
 import { Connections } from '../../deployment/connections.ts'
-import { type Server, serversOf } from '../../deployment/model.ts'
+import { answers, type Server, serversOf } from '../../deployment/model.ts'
 import { survey } from '../../deployment/survey.ts'
 import { Mistake } from '../../mistake.ts'
 import type { Questioner } from '../connect/questioner.ts'
@@ -15,7 +14,7 @@ import type { Target } from '../connect/target.ts'
 import { attempt } from '../failure.ts'
 import { warn } from '../output.ts'
 
-type Asked = Pick<Server, 'address' | 'where' | 'answer'>
+type Asked = Pick<Server, 'address' | 'where' | 'answer' | 'info'>
 type Values = ReadonlyMap<string, string | undefined>
 type Reader = (session: Questioner) => Promise<Values>
 
@@ -106,7 +105,7 @@ export function withoutHashes(rules: string): string {
  */
 export async function driftProblems(servers: readonly Asked[], connections: Connections): Promise<Problem[]> {
   const problems: Problem[] = []
-  for (const alike of Map.groupBy(servers.filter(answerOf), each => product(answerOf(each)!)).values()) {
+  for (const alike of Map.groupBy(servers.filter(answers), ({ info }) => info!.product).values()) {
     if (alike.length < 2) continue
     const variants = async (read: Reader) =>
       variantsOf((await askAll(alike, connections, read)).filter(isHolding))
