@@ -9,6 +9,7 @@ import { asksAuthority } from './authority.ts'
 import { needlessExports } from './exports.ts'
 import { fileLength, fileName, lineLength, makefileVerbs, openingComment } from './form.ts'
 import { importCycles, importDirection } from './imports.ts'
+import { typedInfo } from './info.ts'
 import { purity, toolsUsePorts } from './purity.ts'
 import { readProject, readTexts, type Violation } from './source.ts'
 
@@ -35,6 +36,10 @@ test('the tools use their ports', () => {
 
 test('the server asks its authority what it may do', () => {
   expect(listed(project.flatMap(asksAuthority))).toEqual([])
+})
+
+test('the tools and the pods read INFO only as types', () => {
+  expect(listed(project.flatMap(typedInfo))).toEqual([])
 })
 
 test('case and white space are those of ASCII', () => {

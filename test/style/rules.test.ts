@@ -6,6 +6,7 @@ import { asksAuthority } from './authority.ts'
 import { needlessExports } from './exports.ts'
 import { fileLength, fileName, lineLength, makefileVerbs, openingComment } from './form.ts'
 import { importCycles, importDirection } from './imports.ts'
+import { typedInfo } from './info.ts'
 import { purity, toolsUsePorts } from './purity.ts'
 import { parseSource, type Violation } from './source.ts'
 
@@ -34,6 +35,24 @@ test.each([
   expect(asksAuthority(parseSource('server/backup/example.ts', code))).toHaveLength(1)
   expect(asksAuthority(parseSource(owner, code))).toEqual([])
 })
+
+test.each([
+  'answer.master_link_status',
+  "answer?.['run_id']",
+  'const { quorum_state: state } = answer',
+  'info.raw.role',
+  "quorum.state === 'leader'",
+  "import { parseInfo } from '../../shared/health/fields.ts'",
+])('only the parser of INFO may have %s', code => {
+  expect(typedInfo(parseSource('cli/site/example.ts', code))).toHaveLength(1)
+  expect(typedInfo(parseSource('cli/deployment/info.ts', code))).toEqual([])
+  expect(typedInfo(parseSource('server/site/example.ts', code))).toEqual([])
+})
+
+test.each(['info.link.isUp', 'row.library_name', 'reports(info.raw)', 'printJson({ used_memory: 1 })'])(
+  'a tool may have %s',
+  code => expect(typedInfo(parseSource('cli/site/example.ts', code))).toEqual([]),
+)
 
 describe('ASCII only', () => {
   const words = (code: string) => asciiOnly(parseSource(pure, code)).map(({ what }) => what.split(' ')[0])
