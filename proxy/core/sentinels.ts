@@ -368,7 +368,8 @@ export class Sentinels {
     const lead =
       generation(best) - (known?.generation ?? 0) ||
       compareSites(site(best), choice ? site(choice) : undefined) ||
-      best.epoch - (choice?.epoch ?? 0)
+      // The last sentinel may have missed failovers, and still name the leader that the servers have elected.
+      (best.briefing?.leads ? 0 : best.epoch - (choice?.epoch ?? 0))
     if (lead < 0 && 2 * this.connected <= size) return
     const latest = views
       .sort((a, b) => byAge(a, b) || version(b) - version(a))

@@ -32,7 +32,8 @@ const envelope = record({
 })
 
 /**
- * Asks for a report, and changes nothing. With `join`, a leader also begins to send heartbeats to the sender.
+ * Asks for a report, without a vote. The receiver may still learn a later set from it. With `join`, a leader
+ * also begins to send heartbeats to the sender. On the wire PreVote is `probe`, and RequestVote `fence`.
  */
 const preVote = record({
   ...envelope.fields,
@@ -120,10 +121,12 @@ const report = record({
   unsure: optional(assumed<true>()),
   /** It still counts as loading, but has applied its whole log, and can vote in a moment. */
   opening: optional(assumed<true>()),
+  /** See `SelfNomination.priority`. Releases up to 0.6 omit it. */
+  priority: optional(count),
   /** See `Durability.isRecoverable` and `MemberState.unsyncedSince`. Releases up to 0.6 omit both. */
   recoverable: optional(flag),
   unsyncedSince: optional(count),
-  /** With `lost`, or without a leader: the last stream that it had confirmed. */
+  /** The last stream that it had confirmed. It is sent with `lost`, and also while it hears no leader. */
   lostTerm: optional(term),
   dataEpoch: count,
   /**

@@ -3,14 +3,17 @@ import { PING } from '../replication/keepalives.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { Facts, Offsets, Setting } from './core/facts.ts'
 import type { Founding } from './founding.ts'
+import type { SelfNomination } from './self-nomination.ts'
 
 export class Observer {
   /** Filled again for each step, because a turn with writes takes several. */
   private readonly facts: Offsets & { setting: Setting }
   private readonly replication: Replication
   private readonly founding: Founding
+  private readonly nomination: SelfNomination
 
-  constructor(replication: Replication, founding: Founding) {
+  constructor(replication: Replication, founding: Founding, nomination: SelfNomination) {
+    this.nomination = nomination
     this.replication = replication
     this.founding = founding
     this.facts = {
@@ -42,6 +45,7 @@ export class Observer {
     const { commit, file } = confirmation
     facts.now = now
     facts.end = log.end
+    // The log's `committed` is the end of its last whole transaction, not the quorum's commit offset.
     facts.complete = log.committed
     facts.replid = history.id
     facts.isKnown = history.known
@@ -91,6 +95,7 @@ export class Observer {
       isAnnounced: store.bool('replica-announced'),
       leaseMs: store.number('quorum-lease'),
       timeoutMs: settings.quorumTimeoutMillis,
+      priority: this.nomination.priority,
       afterPowerLoss: store.text('quorum-after-power-loss'),
       entryBytes: PING.length,
       inCluster: shard !== null,

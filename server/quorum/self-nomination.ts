@@ -16,7 +16,6 @@ import { governs, isMember } from './sync-set.ts'
 
 /** How many times down-after the sentinels have to act. */
 const PATIENCE = 3
-const DEFAULT_PRIORITY = 100
 const MESSAGE = new RegExp(`^${DOWN_AFTER}(\\d{1,15})$`)
 
 export class SelfNomination {
@@ -24,6 +23,8 @@ export class SelfNomination {
   downAfterMs = 0
   /** For how long this replica has backed nobody. A stall of the process does not count. */
   private unledMs = 0
+  /** For how long it could have stood. */
+  private readyMs = 0
   private readonly server: Server
   private readonly survivors: Survivors
 
@@ -36,19 +37,37 @@ export class SelfNomination {
     })
   }
 
+  /** Its `replica-priority`; or 0 if this server would not stand by itself. */
+  get priority(): number {
+    const { divergence, store } = this.server
+    return this.downAfterMs === 0 || divergence.promotionRefused() ? 0 : store.number('replica-priority')
+  }
+
   /** Called at each tick. Returns whether this server should stand for election now. */
-  isDue({ ctx, follower, leadership }: Core, elapsedMs: number): boolean {
-    const { server, survivors } = this
-    const { id, set } = ctx.state
+  isDue(core: Core, elapsedMs: number): boolean {
+    const { ctx, follower, leadership } = core
     const isUnled = ctx.facts.isReplica && leadership.role === 'follower' && follower.backs === ''
-    this.unledMs = isUnled && !server.loading ? this.unledMs + elapsedMs : 0
-    if (this.downAfterMs === 0 || this.unledMs === 0 || !governs(set) || !isMember(set, id)) return false
-    const priority = server.store.number('replica-priority')
-    if (priority === 0 || server.divergence.promotionRefused() || ctx.setting.objection) return false
-    // The members keep the sentinels' order by waiting longer: by priority, and the drained ones last.
-    const isDrained = ctx.state.deployment?.members.some(member => member.id === id && member.drained)
-    const turn = priority / (priority + DEFAULT_PRIORITY) + (isDrained ? PATIENCE : 0)
-    if (this.unledMs < (PATIENCE + turn) * this.downAfterMs) return false
-    return survivors.isLeaderless() && survivors.canElect(set, follower.report(false, ''))
+    this.unledMs = isUnled && !this.server.loading ? this.unledMs + elapsedMs : 0
+    const isReady = this.unledMs > PATIENCE * this.downAfterMs && this.couldWin(core)
+    this.readyMs = isReady ? this.readyMs + elapsedMs : 0
+    // A member that has just returned stands only after its own patience, so a turn is longer than that.
+    return isReady && this.readyMs >= this.preferred(core) * (PATIENCE + 1) * this.downAfterMs
+  }
+
+  private couldWin({ ctx, follower }: Core): boolean {
+    const { id, set } = ctx.state
+    if (this.priority === 0 || !governs(set) || !isMember(set, id) || ctx.setting.objection) return false
+    return this.survivors.isLeaderless() && this.survivors.canElect(set, follower.report(false, ''))
+  }
+
+  /** How many members come first in the sentinels' order: by priority, and the drained ones last. */
+  private preferred({ ctx }: Core): number {
+    const { deployment, id, set } = ctx.state
+    const isDrained = (member: string): number =>
+      Number(deployment?.members.some(each => each.id === member && each.drained) ?? false)
+    return set!.members.filter(member => {
+      const priority = this.survivors.reportOf(member.id)?.priority ?? 0
+      return priority > 0 && (isDrained(member.id) - isDrained(id) || priority - this.priority) < 0
+    }).length
   }
 }

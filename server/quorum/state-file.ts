@@ -40,7 +40,6 @@ export interface Witness {
   noteSaves(saves: number): void
   readonly commit: KnownCommit | undefined
   noteCommit(commit: KnownCommit): void
-  readonly wasChanged: boolean
   readonly syncedUntil: number
   noteSynced(seconds: number): void
 }

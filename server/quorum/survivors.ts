@@ -30,6 +30,10 @@ export class Survivors {
     this.byId.set(report.id, { address, report: { ...report, dataEpoch }, at: this.now() })
   }
 
+  reportOf(id: string): Report | undefined {
+    return this.byId.get(id)?.report
+  }
+
   /** The member with the latest data, if that is later than ours; for a server without a set, any is. */
   ahead(set: SyncSet | null, own: Position): Address | null {
     this.forgetOld()
@@ -54,7 +58,7 @@ export class Survivors {
   /** Whether a majority is known to count in an election, or a recovery would succeed. */
   canElect(set: SyncSet, own: Report): boolean {
     this.forgetOld()
-    const reportOf = (id: string): Report | undefined => (id === own.id ? own : this.byId.get(id)?.report)
+    const reportOf = (id: string): Report | undefined => (id === own.id ? own : this.reportOf(id))
     return mostMembers(set, id => reportOf(id)?.intact === true) || isRecoverable(set, reportOf)
   }
 

@@ -44,7 +44,9 @@ export const syncSet = record({
    * to a server of another deployment.
    */
   origin: id,
-  /** Rises when a set replaces another: after QUORUM ACCEPT-LOSS, or when the mode is switched on again. */
+  /**
+   * Rises when a set replaces another: after an accepted loss or a recovery, or when the mode is on again.
+   */
   generation: count,
   /** The addresses of its first members, and the origin of a rival that it has replaced (`Rivals`). */
   founders: optional(where(listOf(addressName), list => list.length <= MEMBERS_MAX)),
@@ -66,7 +68,7 @@ export const syncSet = record({
   ending: flag,
   leaseMs: count,
   /** It was founded by a release that has core/recovery.ts, so `quorum-after-power-loss auto` goes on. */
-  recovers: optional(flag),
+  autoRecovery: optional(flag),
   /** After a recovery: writes from this time on may be missing. Unix seconds, or 0 if that is unknown. */
   lostSince: optional(count),
   members: where(listOf(member), list => list.length > 0 && list.length <= MEMBERS_MAX),

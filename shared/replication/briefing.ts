@@ -110,6 +110,8 @@ const briefing = record({
   version: count,
   /** False if the primary that it names may not have the deployment's data. */
   vouches: flag,
+  /** The primary that it names has last said that it leads its sync set. Releases up to 0.6 omit this. */
+  leads: optional(flag),
   /** The record says so of this proxy. */
   drained: flag,
   /** All that it counts, at their present addresses. An unknown ID is ''. */

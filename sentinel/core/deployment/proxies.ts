@@ -9,6 +9,7 @@ import {
 import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import { isPassive, namesPrimary } from '../site/role.ts'
 import { addressKey, allInstances, announced, currentAddress, listed } from '../state.ts'
+import { leads } from '../sync-set.ts'
 import type { Master, SentinelState } from '../types.ts'
 import { isImpostor, isUnfounded, samePlace } from './standing.ts'
 
@@ -171,6 +172,7 @@ export function briefingFor(state: SentinelState, master: Master, host: string, 
     generation: record?.generation ?? 0,
     version: record?.version ?? 0,
     vouches: vouches(state, master),
+    leads: !master.primary.sdown && leads(master, master.primary, master.primary.infoRefresh),
     drained: listed(master, 'proxy').some(each => each.drained && samePlace(state, each, { host, port })),
     sentinels,
     site: siteBriefing(master),

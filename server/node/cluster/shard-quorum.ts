@@ -110,7 +110,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   mayTakeEpoch(): boolean {
     if (!this.governs) return true
     const { leader } = this.quorum.core.leadership
-    return this.isEstablished && leader!.hasLease && leader!.isRatified
+    return this.isEstablished && leader!.hasLease && leader!.mayServe
   }
 
   isChangingLeader(): boolean {
@@ -299,7 +299,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (isOutbid && this.mayTakeEpoch()) cluster.request('bumpEpoch')
     else if (state.manual !== null) cluster.handle({ kind: 'review' })
     this.keepRecord()
-    if (this.governs && !leader.isRatified) return
+    if (this.governs && !leader.mayServe) return
     this.release(this.engine.server.confirmation.commit.offset)
     if (!this.isRecording || !leader.isRecorded) return
     this.isRecording = false

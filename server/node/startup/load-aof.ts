@@ -77,7 +77,11 @@ export class AofLoad {
     if (manifest === EMPTY_MANIFEST) yield* this.loadSaved(load)
     else yield* load.all(manifest)
     if (server.damage.withholdsData) return this.aof.awaitData(manifest)
-    context.quorum.handle({ type: 'opening', lacksWritten: load.lacksWritten })
+    context.quorum.handle({
+      type: 'opening',
+      lacksWritten: load.lacksWritten,
+      hasFiles: manifest !== EMPTY_MANIFEST,
+    })
     finder.adoptOldFile()
     // Edited data belongs to no history that a replica could continue, so it gets new files.
     const isEdited = sumFile?.changed === 'edited' && sumFile.replicated

@@ -42,6 +42,8 @@ interface Answer {
   readonly report: Report
   /** Null for this server's own answer. */
   readonly link: Link | null
+  /** When we asked, and when it arrived. */
+  readonly sentAt: number
   readonly at: number
 }
 
@@ -68,6 +70,8 @@ const OWN_VOTE_LEASES = 4
 const LATE_VOTES = 0.25
 /** It waits for so many lease times if a member has loaded its whole log, and only has to sync its files. */
 const OPENING_LEASES = 3
+/** A recovery counts only the votes that were asked for within this share of the lease time. */
+const FRESH = 0.75
 
 export class Election {
   /**
@@ -154,9 +158,10 @@ export class Election {
     ctx.ask(link, request, 'election', answers)
   }
 
-  answered({ link, round }: Ask, report: Report | null): void {
+  answered({ link, round, sentAt }: Ask, report: Report | null): void {
     if (round !== this.answers) return
-    if (report !== null && report.id !== this.ctx.state.id) this.hear({ report, link, at: this.ctx.now })
+    if (report !== null && report.id !== this.ctx.state.id)
+      this.hear({ report, link, sentAt, at: this.ctx.now })
     this.decide()
   }
 
@@ -235,7 +240,7 @@ export class Election {
   }
 
   private own(accepted: boolean): Answer {
-    return { report: this.follower.report(accepted, ''), link: null, at: this.ctx.now }
+    return { report: this.follower.report(accepted, ''), link: null, sentAt: this.ctx.now, at: this.ctx.now }
   }
 
   private intactMembers(answers: Answer[]): Answer[] {
@@ -294,18 +299,22 @@ export class Election {
   }
 
   /**
-   * An operator accepts the loss on another member while we recover, and two sets go on. A member refuses
-   * that command for a lease time after our last request, so every vote must be fresher.
+   * Counts the votes for a recovery. If an operator accepted the loss on a voter at the same time, two sets
+   * would confirm writes. A voter refuses that for a lease time after our last request, so older votes do not
+   * count.
    */
   private recover(candidate: Candidate, promised: Answer[]): void {
     const { ctx, set } = this
-    const fresh = promised.filter(({ at, link }) => link === null || ctx.now - at < set.leaseMs / 2)
+    const fresh = promised.filter(
+      ({ link, sentAt }) => link === null || ctx.now - sentAt < FRESH * set.leaseMs,
+    )
     const reportOf = (id: string): Report | undefined => fresh.find(({ report }) => report.id === id)?.report
     this.obstacle = 'waiting for the votes of all members, after a loss of power'
     if (promised.some(({ report }) => isMember(set, report.id) && !report.recoverable))
       return this.becomePreCandidate()
     if (!isRecoverable(set, reportOf)) return
-    const logs = fresh.filter(({ report }) => isMember(set, report.id)).map(byHeldEpoch)
+    // A replica outside the set may have kept its power, and have more than any member.
+    const logs = promised.filter(({ report }) => report.recoverable).map(byHeldEpoch)
     const own = logs.find(({ link }) => link === null)!
     const best = logs.reduce(moreAdvanced, own)
     const hasAll = (best === own && candidate.donor === null) || this.hasDataOf(candidate, own, best)
@@ -373,7 +382,7 @@ export class Election {
   }
 }
 
-/** A recovery compares what the logs contain, not what the members have saved about them. */
+/** An intact member reports its saved data epoch, which may be behind its log. A recovery goes by the log. */
 function byHeldEpoch(answer: Answer): Answer {
   const { report } = answer
   return { ...answer, report: { ...report, dataEpoch: report.heldEpoch ?? report.dataEpoch } }

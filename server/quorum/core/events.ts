@@ -76,7 +76,7 @@ export interface Started {
   readonly bootId: string
   readonly isSnapshot: boolean
   readonly isWhole: boolean
-  /** See `SyncClock`. Undefined if the files are damaged, or were changed by hand. */
+  /** See `SyncClock`. Undefined if the start has found damage. */
   readonly syncedUntil: number | undefined
 }
 
@@ -102,8 +102,10 @@ export type Event =
   | Sequel
   | Started
   | SiteChange
-  /** The files are loaded; `lacksWritten` if a loss of power has taken their end. */
-  | { readonly type: 'opening'; readonly lacksWritten: boolean }
+  /**
+   * The append only file is loaded, unless there was none. `lacksWritten` if a loss of power took its end.
+   */
+  | { readonly type: 'opening'; readonly lacksWritten: boolean; readonly hasFiles: boolean }
   | Confirmation
   /** `loaded`: the state file is read. `closed`: the process ends with complete files. */
   | { type: 'loaded'; state: MemberState }

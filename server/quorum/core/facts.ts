@@ -60,6 +60,8 @@ export interface Setting {
   readonly isAnnounced: boolean
   readonly leaseMs: number
   readonly timeoutMs: number
+  /** See `SelfNomination.priority`. */
+  readonly priority: number
   /** `quorum-after-power-loss`. */
   readonly afterPowerLoss: string
   /** The length of what `appendEntry` logs. */

@@ -13,7 +13,7 @@ import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
 import { governs, isMember, isRatified, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
-import { BLANK, type EpochStart, type Term } from './member-state.ts'
+import { BLANK, type EpochStart, type MemberState, type Term } from './member-state.ts'
 import { isPaired, isPassive } from './site-state.ts'
 
 export class Follower {
@@ -141,16 +141,24 @@ export class Follower {
     if (directive !== ctx.state.directive) ctx.emit({ type: 'setDirective', mode: directive })
     const promised = Math.max(same ? ctx.state.epoch : 0, epoch)
     const earlierData = same ? this.durability.tableWith(heard) : heard
-    // A founder has confirmed nothing yet, so it is intact at once. The founders can then elect another
-    // leader if the first dies before they have caught up.
-    const founder = { ...BLANK, intact: true, level: this.durability.wanted(set) }
-    // The leader of a recovery restarts before anybody has caught up. The recovery must be repeated then.
-    const first = isFounder
-      ? founder
-      : { ...BLANK, unsyncedSince: wasRecoverable ? set.lostSince : undefined }
+    const first = same ? {} : this.firstState(set, isFounder, wasRecoverable)
     if (isFounder) ctx.emit({ type: 'vouch', replid: null })
-    ctx.save({ ...(same ? {} : first), set, directive, epoch: promised, earlierData })
+    ctx.save({ ...first, set, directive, epoch: promised, earlierData })
     ctx.changed()
+  }
+
+  /** What we save about our data when we enter another set. */
+  private firstState(set: SyncSet, isFounder: boolean, wasRecoverable: boolean): Partial<MemberState> {
+    // If the leader of a recovery restarts before we have caught up, we must take part in another recovery.
+    if (!isFounder) return { ...BLANK, unsyncedSince: wasRecoverable ? set.lostSince : undefined }
+    // A founder has confirmed nothing in this set yet, so it is intact at once. The founders can then elect
+    // another leader if the first dies before they have caught up.
+    const founder = { ...BLANK, intact: true, level: this.durability.wanted(set) }
+    if (set.lostSince === undefined || set.leader !== this.ctx.state.id) return founder
+    // The members forget their old data epochs with the old set. In a second recovery, offsets alone would
+    // then decide, and an abandoned branch could win. So the log that the first has chosen ranks above them.
+    const { complete, replid } = this.ctx.facts
+    return { ...founder, dataEpoch: set.epoch, replid, dataOffset: complete }
   }
 
   /** We neither back nor follow anybody. */
@@ -352,7 +360,10 @@ export class Follower {
       ...(!durability.hasConfirmed && { restarted: true as const }),
       ...(durability.isUnsure && { unsure: true as const }),
       ...(this.isOpening && { opening: true as const }),
-      ...(durability.isRecoverable && { recoverable: true, unsyncedSince: ctx.state.unsyncedSince }),
+      priority: ctx.setting.priority,
+      // A leader that is heard has all the writes, and we only have to catch up with it.
+      ...(durability.isRecoverable &&
+        this.leader === null && { recoverable: true, unsyncedSince: ctx.state.unsyncedSince }),
       ...(this.hasLost && { lost: true as const }),
       ...((this.hasLost || isLeaderless) && { lostTerm: durability.lastTerm }),
       dataEpoch: ctx.state.intact ? ctx.state.dataEpoch : durability.dataEpoch,

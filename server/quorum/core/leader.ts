@@ -35,7 +35,7 @@ export class Leader {
   leaseUntil = 0
   hadLease = false
   /** Whether the founding is complete, and a majority has saved that. Until then we serve no client. */
-  isRatified: boolean
+  mayServe: boolean
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
@@ -75,7 +75,7 @@ export class Leader {
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
-    this.isRatified = isRatified(this.set)
+    this.mayServe = isRatified(this.set)
     this.epochHistory = durability.epochHistory
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
@@ -262,7 +262,7 @@ export class Leader {
       id === state.id ? own : this.contact(id).grantedUntil,
     )
     this.hadLease ||= this.hasLease
-    this.isRatified ||= isRatified(this.set) && this.isSaved()
+    this.mayServe ||= isRatified(this.set) && this.isSaved()
     this.ctx.changed()
   }
 

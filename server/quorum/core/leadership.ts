@@ -101,7 +101,10 @@ export class Leadership {
     // A server that has lost its state continues the set of the members that contact it, so that they accept
     // the new set as a successor of theirs.
     const last = governs(set) ? set : (callers.list().findLast(caller => governs(caller.set))?.set ?? set)
-    const generation = Math.max(last?.generation ?? 0, rival?.generation ?? 0) + 1
+    // We vote for a recovery and are cut off, and an operator accepts the loss here. Two sets of one
+    // generation would both go on for ever. So after a vote we skip the generation that a recovery takes.
+    const hasVoted = governs(set) && ctx.state.epoch > set.epoch
+    const generation = Math.max(last?.generation ?? 0, rival?.generation ?? 0) + (hasVoted ? 2 : 1)
     ctx.log(
       'warning',
       `going on with the data of this server, in generation ${generation}. Writes that it lacks ` +
@@ -164,7 +167,7 @@ export class Leadership {
       founding: false,
       ending: false,
       leaseMs: ctx.setting.leaseMs,
-      recovers: last === null || last.recovers,
+      autoRecovery: last === null || last.autoRecovery,
       lostSince: last?.lostSince,
       members: [me],
       ...particulars,

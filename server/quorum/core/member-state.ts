@@ -64,7 +64,7 @@ export const memberState = record({
   dataOffset: count,
   /** Where the epochs that it has heard of begin, oldest first: after a crash the data may end in any. */
   earlierData: optional(listOf(epochStart)),
-  /** It still has every write that it has ever confirmed. Only intact members count in an election. */
+  /** It still has every write that it has ever confirmed. An election needs a majority of such members. */
   intact: flag,
   /**
    * Set if a loss of power is the only reason why it is not intact: it may lack the writes from this time on.

@@ -6,8 +6,8 @@
  * member is back with its own undamaged files, nothing more can turn up.
  *
  * A candidate then needs the votes of all members, copies the longest log as in any election, and founds the
- * next generation of the set with the same members. The new generation tells proxies and backups that
- * confirmed writes may be gone. The set says from when, until an operator acknowledges that.
+ * next generation of the set with the same members. That set says from when writes may be missing, until an
+ * operator acknowledges it.
  */
 import type { Report } from '../messages.ts'
 import { isRatified, reachedByMajority, type SyncSet } from '../sync-set.ts'

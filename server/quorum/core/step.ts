@@ -7,7 +7,7 @@
  * 1. The leader dies. Its heartbeats stop, and after a lease time the members no longer back it
  *    (follower.ts).
  * 2. A sentinel sends REPLICAOF NO ONE to a replica, which only makes that stand for election
- *    (leadership.ts).
+ *    (leadership.ts). If no sentinel does, a replica stands by itself (../self-nomination.ts).
  * 3. It asks the members in a PreVote, gets the votes of a majority for a new epoch, and copies the data of
  *    the most advanced voter. Then it waits for the end of the old leader's lease (election.ts).
  * 4. The shell makes it a primary with a new replication ID. It logs a first entry and sends heartbeats. It
@@ -16,8 +16,8 @@
  *    first entry and has saved that fact (follower.ts, durability.ts).
  * 6. When a majority has confirmed the first entry, all inherited writes are committed with it (leader.ts).
  *
- * A set is founded without an election. ../bootstrap.ts founds it from the deployment's list of voters,
- * ../automatic without such a list, and `Leadership.acceptLoss` or recovery.ts after a loss of data.
+ * ../bootstrap.ts founds the first set from the deployment's list of voters, and ../automatic without such a
+ * list. When a majority has lost data, `Leadership.acceptLoss` or recovery.ts founds the next generation.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -91,7 +91,7 @@ export class Core {
       if ((this.discovery.asynchronous && !isPaired(state.site)) || facts.isReplica) return 'pending'
       return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
     }
-    if (leader?.hasLease) return leader.isRatified ? 'leader' : 'forming'
+    if (leader?.hasLease) return leader.mayServe ? 'leader' : 'forming'
     if (leader?.hadLease) return 'isolated'
     if (leader !== null && state.set.epoch === 1) return 'forming'
     return election !== null || !facts.isReplica ? 'candidate' : 'follower'
@@ -176,6 +176,7 @@ function dispatch(core: Core, event: Event): void {
       return ctx.changed()
     case 'opening':
       follower.isOpening = true
+      durability.hasLoadedFiles = event.hasFiles
       if (event.lacksWritten) durability.doubt()
       return
     case 'started':
@@ -353,6 +354,7 @@ function reportOf({ ctx, follower, leadership, state }: Core, hasVoted: boolean,
   return {
     ...follower.report(hasVoted, seen),
     leading,
+    ...(leading && { recoverable: undefined }),
     asynchronous: !leading && !ctx.facts.isReplica && (state === 'off' || state === 'pending'),
     ...(leadership.leader?.isRecorded && { history: printBranches(ctx.facts.branches) }),
   }

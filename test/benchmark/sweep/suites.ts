@@ -29,7 +29,8 @@ export const unmeasured: Record<string, string> = {
   'needs a forced promotion': 'site|changed',
   'needs a journal': 'deployment|events deployment|test-webhook',
   'needs other servers':
-    'deployment|found deployment|recall deployment|set failover migrate quorum|accept-loss quorum|leave',
+    'deployment|found deployment|recall deployment|set failover migrate quorum|accept-loss quorum|leave ' +
+    'quorum|acknowledge-loss',
   'needs a second site': 'site|detach site|join site|promote site|record site|rejoin site|switch',
   'needs other nodes': 'cluster|failover cluster|forget cluster|meet cluster|replicate',
   'needs slots that move': 'cluster|migrateslots cluster|cancelslotmigrations cluster|syncslots',

@@ -121,12 +121,12 @@ export const rules: Rule[] = [
   ]),
   ofNomination('a replica stands by itself when the sentinels cannot act', /the number of primaries/, [
     NOMINATION,
-    'this.downAfterMs === 0 ||',
-    'true ||',
+    'return isReady &&',
+    'return false &&',
   ]),
   ofNomination('a replica with priority 0 does not stand by itself', /the number of primaries/, [
     NOMINATION,
-    'priority === 0 ||',
+    'this.priority === 0 ||',
     '',
   ]),
   ofNomination('the last sentinel names the leader that the servers have elected', /the named primary/, [
@@ -156,7 +156,7 @@ export const rules: Rule[] = [
   ]),
   ofRecovery('a damaged member prevents a recovery', LEADERS, [
     DURABILITY,
-    'if (!isWhole || isSnapshot || !this.ctx.facts.hasFile || syncedUntil === undefined) return undefined',
+    'if (!isWhole || syncedUntil === undefined || !this.hasLoadedFiles) return undefined',
     'if (syncedUntil === undefined) return 0',
   ]),
   ofRecovery('a member that is told to wait prevents a recovery', LEADERS, [
@@ -166,7 +166,7 @@ export const rules: Rule[] = [
   ]),
   ofRecovery('a sync set of an earlier release waits, unless it is told to continue', LEADERS, [
     DURABILITY,
-    '!state.set.recovers',
+    '!state.set.autoRecovery',
     'false',
   ]),
   ofRecovery('a recovery is repeated if its leader is killed before anybody has caught up', LEADERS, [
@@ -184,4 +184,46 @@ export const rules: Rule[] = [
     /the reply/,
     [ELECTION, 'this.isRecoveryStuck(stale)', 'false'],
   ),
+  ofRecovery(
+    'members whose append only files are gone do not recover',
+    LEADERS,
+    [DURABILITY, '|| !this.hasLoadedFiles', ''],
+    [DURABILITY, '&& isRanked', ''],
+  ),
+  ofRecovery(
+    'a member that cannot save its vote starts no elections, and the recovery follows when it can',
+    /it rests/,
+    [DURABILITY, 'failure !== null || facts.isLoading', 'facts.isLoading'],
+  ),
+  ofRecovery(
+    'no recovery replaces a leader that has kept its power',
+    /the generation/,
+    [FOLLOWER, 'durability.isRecoverable && this.leader === null', 'durability.isRecoverable'],
+    ['server/quorum/core/step.ts', 'leading && { recoverable', 'false && { recoverable'],
+  ),
+  ofRecovery('a recovery takes the log of a replica outside the set, if that has more', /the last write/, [
+    ELECTION,
+    'report.recoverable).map',
+    'isMember(set, report.id)).map',
+  ]),
+  ofRecovery('a second recovery does not choose a branch that the first has passed over', /the last write/, [
+    FOLLOWER,
+    'set.lostSince === undefined ||',
+    'true ||',
+  ]),
+  ofRecovery('a loss that is accepted on a voter that was cut off replaces the recovery', LEADERS, [
+    'server/quorum/core/leadership.ts',
+    'hasVoted ? 2 : 1',
+    '1',
+  ]),
+  ofRecovery('a second loss of power that takes the copy of the longest log stops the servers', LEADERS, [
+    DURABILITY,
+    '&& isRanked',
+    '',
+  ]),
+  ofNomination('a proxy follows the last sentinel, although that has missed a failover', /the reply/, [
+    'proxy/core/sentinels.ts',
+    'best.briefing?.leads ?',
+    'false ?',
+  ]),
 ]

@@ -15,7 +15,7 @@ test('a run goes on after the loss of a majority, which excuses no write that a 
   // With these dice all lose their power.
   const plan: ShardPlan = {
     seed: 1,
-    setup,
+    setup: { ...setup, directives: [...setup.directives, 'quorum-after-power-loss wait'] },
     shardMode: 'receipt',
     faults: [{ atMs: 1800, kind: 'power loss', ms: 50, dice: 4 }],
   }

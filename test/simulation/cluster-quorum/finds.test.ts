@@ -43,6 +43,7 @@ keepFinds([
         servers: 9,
         nodeTimeoutMs: 1000,
         directives: [
+          'quorum-after-power-loss wait',
           'repl-timeout 4',
           'repl-ping-replica-period 1',
           'quorum-lease 300',

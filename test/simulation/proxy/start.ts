@@ -9,7 +9,13 @@ import { ProxyMachine } from '../world/proxy-machine.ts'
 
 export const DOWN_AFTER_MS = 400
 
-export function start(mode: 'receipt' | 'no' = 'receipt', directives: string[] = [], config = '') {
+/** With an `id`, the caller founds the deployment. */
+export function start(
+  mode: 'receipt' | 'no' = 'receipt',
+  directives: string[] = [],
+  config = '',
+  id?: string,
+) {
   const setup = {
     servers: 3,
     sentinels: 3,
@@ -19,7 +25,7 @@ export function start(mode: 'receipt' | 'no' = 'receipt', directives: string[] =
   }
   const deployment = new Deployment(
     1,
-    { ...setup, directives: ['appendonly yes', ...directives] },
+    { ...setup, id, directives: ['appendonly yes', ...directives] },
     { mode, late: false, leaseMs: 300, timeoutMs: 600, priorities: [100, 100, 100] },
   )
   const { world, servers, sentinels } = deployment

@@ -1,9 +1,10 @@
 /* All servers lose power at once, and come back with their own disks. */
 import { expect, test } from 'vitest'
-import { parseInfo } from '../../../cli/tools/connect/fields.ts'
+import { parseInfo } from '../../../shared/health/fields.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 import { start } from '../proxy/start.ts'
 import type { Machine } from '../world/machine.ts'
+import { Recorded } from './recorded.ts'
 import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'
 
@@ -11,8 +12,7 @@ const leaders = ({ servers }: Trio) =>
   servers.filter(({ isReady, node }) => isReady && node.quorum.state === 'leader')
 
 /** The first write is synced everywhere. Of the second, only the files that are `kept` have anything. */
-function powerCut(config = '', kept: number[] = []) {
-  const it = new Trio(`quorum-writes receipt\n${config}`)
+function powerCut(config = '', kept: number[] = [], it = new Trio(`quorum-writes receipt\n${config}`)) {
   const [a] = it.servers
   for (let second = 0; second < 4; second++) {
     it.demand(a, 'SET early v')
@@ -91,6 +91,93 @@ test('a member with an empty disk prevents a recovery', () => {
   expect([leaders(it), stateOf(it)]).toEqual([[], 'halted'])
 })
 
+test('members whose append only files are gone do not recover', () => {
+  const it = powerCut()
+  for (const { disk } of it.servers) disk.root.names.delete('appendonlydir')
+  boot(it)
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+})
+
+test('a member that cannot save its vote starts no elections, and the recovery follows when it can', () => {
+  const it = powerCut()
+  const [a, b, c] = it.servers
+  boot(it, [c])
+  c.disk.room = 0
+  boot(it, [a, b])
+  expect([Number(it.info(a, 'epoch')) < 4, stateOf(it)], 'it rests').toEqual([true, 'halted'])
+  c.disk.room = Number.POSITIVE_INFINITY
+  it.leader()
+})
+
+test('no recovery replaces a leader that has kept its power', () => {
+  const it = new Trio()
+  const [a, b, c] = it.servers
+  it.world.run(2000)
+  for (const server of [b, c]) server.losePower()
+  // They hear the leader, and have yet to catch up.
+  it.demand(a, 'ACL SETUSER default -psync -sync')
+  boot(it, [b, c])
+  it.demand(b, 'REPLICAOF NO ONE')
+  it.world.run(1000)
+  it.demand(a, 'ACL SETUSER default +psync +sync')
+  it.world.run(6000)
+  expect(it.info(it.leader(), 'generation'), 'the generation').toBe('1')
+})
+
+test('a recovery takes the log of a replica outside the set, if that has more', () => {
+  const it = powerCut('', [3], Recorded.founded('receipt', 4))
+  boot(it)
+  expect(it.ask(it.leader(), 'EXISTS late'), 'the last write').toBe(':1')
+})
+
+test('a second recovery does not choose a branch that the first has passed over', () => {
+  const it = new Trio()
+  const [a, b, c] = it.servers
+  it.isolate(a)
+  it.connect(a).send(`SET abandoned ${'x'.repeat(5000)}`)
+  it.elect(b)
+  it.demand(b, 'SET confirmed 1', 'CONFIG REWRITE')
+  it.world.run(3000)
+  for (const server of it.servers) server.losePower()
+  it.world.network.heal()
+  boot(it, [a])
+  it.demand(a, `REPLICAOF ${b.host} 6379`)
+  for (const server of [b, c]) server.boot()
+  // The leader of the first recovery dies just after it has saved the new set.
+  it.world.runUntil(() => b.isReady && b.node.quorum.core.ctx.saved.set?.generation === 2)
+  b.kill()
+  boot(it, [b])
+  expect(it.ask(it.leader(), 'EXISTS confirmed'), 'the last write').toBe(':1')
+})
+
+test('a second loss of power that takes the copy of the longest log stops the servers', () => {
+  const it = powerCut('', [2])
+  const [a, b] = it.servers
+  const [path, text] = [partOf(a), a.disk.text(partOf(a))]
+  const seal = a.disk.text('appendonlydir.seal')
+  for (const server of it.servers) server.boot()
+  it.when(a, 'Most servers have lost power', () => it.isolate(a))
+  it.world.runUntil(() => a.isReady && a.node.quorum.core.ctx.saved.set?.generation === 2)
+  a.losePower()
+  a.disk.install(`/${path}`, text)
+  a.disk.install('/appendonlydir.seal', seal)
+  it.world.network.heal()
+  boot(it, [a])
+  expect(leaders(it).length, 'the number of leaders').toBe(0)
+  expect(it.info(b, 'recoverable')).toBe('1')
+})
+
+test('a loss that is accepted on a voter that was cut off replaces the recovery', () => {
+  const it = powerCut()
+  const [a, b] = it.servers
+  it.when(a, 'Most servers have lost power', () => it.isolate(b))
+  boot(it)
+  it.demand(b, 'QUORUM ACCEPT-LOSS')
+  it.world.network.heal()
+  it.world.run(10_000)
+  expect(leaders(it).length, 'the number of leaders').toBe(1)
+})
+
 test('a damaged member prevents a recovery', () => {
   const it = powerCut()
   const { disk } = it.servers[2]
@@ -115,7 +202,7 @@ test('a sync set of an earlier release waits, unless it is told to continue', ()
   const it = powerCut()
   for (const { disk } of it.servers) {
     const { set, ...rest } = JSON.parse(disk.text('quorum.state').trim().split('\n').at(-1))
-    disk.install('/quorum.state', JSON.stringify({ ...rest, set: { ...set, recovers: undefined } }))
+    disk.install('/quorum.state', JSON.stringify({ ...rest, set: { ...set, autoRecovery: undefined } }))
   }
   boot(it)
   expect(leaders(it).length, 'the number of leaders').toBe(0)

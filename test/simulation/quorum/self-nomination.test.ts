@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { illness } from '../checkers/health.ts'
 import { DOWN_AFTER_MS, start } from '../proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
+import { entryOf, Recorded } from './recorded.ts'
 import { Trio } from './trio.ts'
 
 const named = (world, { host }) =>
@@ -40,8 +41,32 @@ test('the last sentinel names the leader that the servers have elected', () => {
   for (const sentinel of deployment.sentinels) expect(named(world, sentinel)).toContain(leader.host)
 })
 
+test('a proxy follows the last sentinel, although that has missed a failover', () => {
+  const { ask, connect, deployment, servers, world } = start('receipt', [], '', 'one')
+  const [late, ...others] = deployment.sentinels
+  const members = [
+    ...servers.map(each => entryOf(each)),
+    ...deployment.sentinels.map(({ host, myid }) => ({ kind: 'sentinel', host, port: 26379, id: myid })),
+  ]
+  expect(ask(`DEPLOYMENT FOUND ${JSON.stringify({ id: 'one', generation: 1, version: 1, members })}`)).toBe(
+    '+OK',
+  )
+  world.run(3000)
+  const client = connect('SET k 1')
+  late.losePower()
+  for (let failovers = 0; failovers < 3; failovers++) {
+    deployment.command(others[0], 'SENTINEL FAILOVER m')
+    world.run(3000)
+  }
+  for (const host of [deployment.primaries[0], ...others]) host.losePower()
+  late.boot()
+  client.send('INCR k')
+  world.run(9000)
+  expect(client.replies.at(-1), 'the reply').toBe(':2')
+})
+
 test.each([1, 2])('the replica %i stands first, because of its priority', number => {
-  const { deployment, servers, world } = hostDies([number, 'CONFIG SET replica-priority 10'])
+  const { deployment, servers, world } = hostDies([number, 'CONFIG SET replica-priority 99'])
   world.run(5000)
   expect(deployment.primaries).toEqual([servers[number]])
 })
@@ -53,6 +78,17 @@ test('a replica with priority 0 does not stand by itself', () => {
   )
   world.run(10_000)
   expect(deployment.primaries.length, 'the number of primaries').toBe(0)
+})
+
+test('a drained replica stands only after one that returns late', () => {
+  const it = Recorded.founded()
+  const [a, b, c] = it.servers
+  const sentinel = it.watch()
+  expect(it.change(a, [entryOf(a), { ...entryOf(b), drained: true }, entryOf(c)])).toBe('+OK')
+  it.world.run(500)
+  for (const host of [sentinel, a]) host.losePower()
+  c.pause(10_000)
+  expect(it.leader()).toBe(c)
 })
 
 test('the replicas hear at once that down-after is raised', () => {

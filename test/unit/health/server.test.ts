@@ -7,7 +7,7 @@ import { ofProcess } from '../../../shared/health/process.ts'
 import { verdictOf } from '../../../shared/health/verdict.ts'
 import { Recorded } from '../../simulation/quorum/recorded.ts'
 import { infoAt } from '../../simulation/quorum/status.ts'
-import { Trio } from '../../simulation/quorum/trio.ts'
+import { Trio, WAITING } from '../../simulation/quorum/trio.ts'
 import type { Machine } from '../../simulation/world/machine.ts'
 
 function seen(server: Machine) {
@@ -169,7 +169,7 @@ test('a primary that has lost its sync set gets no clients, and its replicas kee
 })
 
 test('members that load are not taken for lost; those that have lost their power are', () => {
-  const it = new Trio()
+  const it = new Trio(WAITING)
   const [a, ...others] = it.servers
   for (const { node } of others) node.server.setLoading(true)
   a.kill()
