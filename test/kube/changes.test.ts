@@ -155,7 +155,9 @@ describe.each([
         await release.untilEvent(/do not fit into a maxmemory of 100 MiB. They keep a higher one/)
         await release.kubectl('rollout status sts/holdfast')
         expect(await sizes()).toBe(before)
-        for (let n = 0; n < 15; n++) await release.ask(await primary(), `DEL {b}large-${n}`)
+        // The release does not settle while a value is refused, so each server is asked.
+        const keys = Array.from({ length: 15 }, (_, n) => `{b}large-${n}`).join(' ')
+        for (const pod of await release.pods('server')) await release.ask(pod, `DEL ${keys}`)
         await until('all have it', sizes, text => text.split(`,${100 * 2 ** 20}`).length === 4)
       })
     })
