@@ -13,11 +13,11 @@ import type { Member, Site } from '../deployment/model.ts'
 import { generationOf } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { spelled } from '../hints.ts'
-import { sleep } from '../io/ports.ts'
+import { nowMs, sleep } from '../io/ports.ts'
 import { found } from '../members/found.ts'
 import { Mistake } from '../mistake.ts'
 import { type Operation, type OperationOptions, operate } from '../operation/operation.ts'
-import { refuseAborted, until } from '../operation/patience.ts'
+import { Patience, refuseAborted, until } from '../operation/patience.ts'
 import { isWaiting } from '../site/pair.ts'
 import { attempt } from '../tools/failure.ts'
 import { warn } from '../tools/output.ts'
@@ -38,10 +38,8 @@ import type { Supervisor } from './supervisor.ts'
 import { type Settings, setting, type Words } from './wording.ts'
 
 const HEALTHY_WITHIN_MS = 60_000
-/** Loading takes as long as the data demands. After it, the nodes have at least this long. */
-const AFTER_LOAD_MS = 20_000
-/** A step that takes longer than `forMs` is not hurried by asking often. */
-const EAGER = { pollMs: 25, forMs: 2000 }
+/** Loading takes as long as the data demands. It is looked for so often, and renews the time. */
+const LOADING_EVERY_MS = 20_000
 const HISTORY_WITHIN_MS = 5000
 const SILENT_INDEXING_POLLS = 15
 
@@ -188,21 +186,26 @@ export class Startup {
 
   /** Waits until there are no problems. */
   private async until(look: () => Promise<readonly string[]>): Promise<void> {
-    const beganMs = performance.now()
-    for (let endMs = beganMs + HEALTHY_WITHIN_MS; ; ) {
-      await sleep(this.haltedLooks > 0 || performance.now() > beganMs + EAGER.forMs ? POLL_MS : EAGER.pollMs)
-      const problems = (await look()).join(', ')
-      refuseAborted(this.supervisor.signal)
+    const { connections, signal } = this.supervisor
+    const patience = new Patience({ signal, strict: true, waitMs: HEALTHY_WITHIN_MS, pollMs: POLL_MS / 2 })
+    let [problems, lookedAtMs] = ['', nowMs()]
+    const judge = async (): Promise<string | null> => {
+      problems = (await look()).join(', ')
+      refuseAborted(signal)
       if (this.failure !== undefined) throw new Mistake(this.failure)
-      if (problems === '') return
-      const [locked] = this.plan.nodes.filter(node => this.supervisor.connections.locked.has(node))
+      if (problems === '') return null
+      const locked = this.plan.nodes.find(node => connections.locked.has(node))
       if (locked) throw new Mistake(explainLock(locked, this.wishes.settings, this.wishes.words))
       if (this.haltedLooks >= HALTED_LOOKS) throw new Halted(`Not healthy: ${problems}.`)
-      const laterMs = performance.now() + AFTER_LOAD_MS
-      if (laterMs > endMs && (await this.isLoading())) endMs = laterMs
-      if (performance.now() > endMs)
-        throw new Mistake(`Not healthy within ${HEALTHY_WITHIN_MS / 1000} s: ${problems}.`)
+      if (this.haltedLooks > 0) await sleep(POLL_MS)
+      if (nowMs() - lookedAtMs < LOADING_EVERY_MS) return problems
+      lookedAtMs = nowMs()
+      if (await this.isLoading()) patience.renew()
+      return problems
     }
+    await patience.until(judge, {
+      gaveUp: () => `Not healthy within ${HEALTHY_WITHIN_MS / 1000} s: ${problems}.`,
+    })
   }
 
   /** Also founds the deployment, when that is all that the nodes wait for. */
