@@ -17,6 +17,12 @@ const ANSWER_WITHIN_MS = 30_000
 const WATCH_SECONDS = 30
 const SHOWN_MAX = 200
 
+/** For `catch`, after a request for an object that may not exist. */
+export function nullIfMissing(error: Error): null {
+  if (error.message.startsWith('404')) return null
+  throw error
+}
+
 /** Its methods reject with an error that begins with the status (`404 ...`) if there was one. */
 export class Api {
   private readonly directory: string

@@ -2,11 +2,11 @@
  * Which pods are behind the Services of this release, and at which addresses: a copy of their EndpointSlices,
  * which a watch keeps up to date. The cluster's DNS and kube-proxy work from the same objects.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { Api } from './api.ts'
+import { mirror } from './mirror.ts'
 
 const SERVICE_LABEL = 'kubernetes.io/service-name'
-const RETRY_MS = { first: 250, most: 30_000 }
+const RETRY_MAX_MS = 30_000
 
 interface Endpoint {
   readonly pod: string
@@ -23,33 +23,39 @@ interface Slice {
     | null
 }
 
-interface SliceEvent {
-  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'ERROR'
-  readonly object: Slice
-}
-
-type Source = Pick<Api, 'ask' | 'watch'>
-
 export class Endpoints {
   /** Full names: `holdfast-data.default.svc.cluster.local`. */
   readonly services: readonly string[]
   /** Resolves when the first request has succeeded or failed. */
   readonly asked: Promise<void>
-  /** By name; null while the API does not tell. */
-  private slices: Map<string, Slice> | null = null
+  /** Null while the API does not tell. */
+  private slices: readonly Slice[] | null = null
 
   /** Begins to follow these Services, which are in one namespace, for the life of the process. */
-  constructor(api: Source, services: readonly string[], log: (text: string) => void) {
+  constructor(api: Pick<Api, 'ask' | 'watch'>, services: readonly string[], log: (text: string) => void) {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.services = services
     this.asked = promise
-    void this.follow(api, resolve, log)
+    const selector = encodeURIComponent(`${SERVICE_LABEL} in (${services.map(firstLabel)})`)
+    const namespace = `/apis/discovery.k8s.io/v1/namespaces/${services[0]!.split('.')[1]}`
+    const heard = (slices: readonly Slice[] | null): void => {
+      this.slices = slices
+      resolve()
+    }
+    void mirror<Slice>(api, `${namespace}/endpointslices?labelSelector=${selector}`, RETRY_MAX_MS, {
+      heard,
+      failed({ message }, isFirst) {
+        heard(null)
+        if (isFirst) log(`Pods are looked up in DNS, because the Kubernetes API fails: ${message}`)
+      },
+      recovered: () => log('The Kubernetes API tells the addresses of pods again'),
+    })
   }
 
   /** Null if they are not known at present, and for a namesake in another site. */
   of(service: string): Endpoint[] | null {
     if (this.slices === null || !this.services.includes(service)) return null
-    return [...this.slices.values()]
+    return this.slices
       .filter(({ metadata }) => metadata.labels[SERVICE_LABEL] === firstLabel(service))
       .flatMap(({ endpoints }) => endpoints ?? [])
       .map(({ addresses, targetRef, conditions }) => ({
@@ -59,35 +65,6 @@ export class Endpoints {
         isTerminating: conditions?.terminating ?? false,
       }))
   }
-
-  private async follow(api: Source, asked: () => void, log: (text: string) => void): Promise<never> {
-    const namespace = this.services[0]!.split('.')[1]
-    const selector = encodeURIComponent(`${SERVICE_LABEL} in (${this.services.map(firstLabel)})`)
-    const path = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=${selector}`
-    for (let failures = 0; ; ) {
-      try {
-        const list = JSON.parse(await api.ask('GET', path))
-        const slices = new Map((list.items as Slice[]).map(slice => [slice.metadata.name, slice]))
-        this.slices = slices
-        asked()
-        await api.watch(path, list.metadata.resourceVersion, event => apply(slices, event as SliceEvent))
-        if (failures > 0) log('The Kubernetes API tells the addresses of pods again')
-        failures = 0
-      } catch (error) {
-        this.slices = null
-        asked()
-        if (failures++ === 0)
-          log(`Pods are looked up in DNS, because the Kubernetes API fails: ${(error as Error).message}`)
-      }
-      await sleep(Math.min(RETRY_MS.first * 2 ** failures, RETRY_MS.most), undefined, { ref: false })
-    }
-  }
-}
-
-/** After an ERROR the server ends the watch, and the list is read again. */
-function apply(slices: Map<string, Slice>, { type, object }: SliceEvent): void {
-  if (type === 'DELETED') slices.delete(object.metadata.name)
-  else if (type !== 'ERROR') slices.set(object.metadata.name, object)
 }
 
 /** Those of one pod, by its full name. */

@@ -1,8 +1,10 @@
 /** A release's Secrets in the Kubernetes API. Roles name them, so a pod can patch them but create none. */
-import type { Api } from './api.ts'
+import { type Api, nullIfMissing } from './api.ts'
+import { mirror } from './mirror.ts'
 
 /** Under this name the API notes which fields the pods have written. */
 const FIELD_MANAGER = 'holdfast'
+const RETRY_MAX_MS = 5000
 
 export interface Secret {
   readonly name: string
@@ -32,20 +34,20 @@ export class Secrets {
 
   /** Null if it does not exist. */
   async read(name: string): Promise<Secret | null> {
-    const text = await this.api.ask('GET', `${this.path}/${name}`).catch((error: Error) => {
-      if (!error.message.startsWith('404')) throw error
-    })
-    return text === undefined ? null : secretOf(JSON.parse(text))
+    const text = await this.api.ask('GET', `${this.path}/${name}`).catch(nullIfMissing)
+    return text === null ? null : secretOf(JSON.parse(text))
   }
 
-  /** Tells what it is now and after each change, until the server ends the watch. */
-  async watch(name: string, hear: (secret: Secret | null) => void): Promise<void> {
-    const path = `${this.path}?fieldSelector=metadata.name%3D${name}`
-    const { items, metadata } = JSON.parse(await this.api.ask('GET', path))
-    hear(items.length === 0 ? null : secretOf(items[0]))
-    await this.api.watch(path, metadata.resourceVersion, event => {
-      const { type, object } = event as { type: string; object: SecretObject }
-      if (type !== 'ERROR') hear(type === 'DELETED' ? null : secretOf(object))
+  /** Tells what it is now and after each change, for the life of the process. */
+  follow(
+    name: string,
+    hear: (secret: Secret | null) => void,
+    failed: (error: Error, isFirst: boolean) => void,
+  ): void {
+    const heard = ([object]: readonly SecretObject[]): void => hear(object ? secretOf(object) : null)
+    void mirror(this.api, `${this.path}?fieldSelector=metadata.name%3D${name}`, RETRY_MAX_MS, {
+      heard,
+      failed,
     })
   }
 

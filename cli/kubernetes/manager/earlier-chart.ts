@@ -1,6 +1,6 @@
 /** What the pods and objects of a chart without a manager tell of their release. */
 import { type Fields, parsePairs } from '../../../shared/health/fields.ts'
-import type { Api } from '../api.ts'
+import { type Api, nullIfMissing } from '../api.ts'
 import { contact } from '../contact.ts'
 import { required, requiredNumber } from '../pod.ts'
 import { needsOf } from '../state/memory.ts'
@@ -63,8 +63,8 @@ export async function earlierNote(
   const name = `${env.HOLDFAST_FULLNAME}-${wish.memory.isCluster ? 'node' : 'server'}-modes`
   const text = await api
     .ask('GET', `/api/v1/namespaces/${env.POD_NAMESPACE}/configmaps/${name}`)
-    .catch((error: Error) => (error.message.startsWith('404') ? '{}' : Promise.reject(error)))
-  return JSON.parse(text).data ?? {}
+    .catch(nullIfMissing)
+  return JSON.parse(text ?? '{}').data ?? {}
 }
 
 /** Earlier proxies stay until new ones are ready. */

@@ -59,7 +59,7 @@ export class Agent {
   async begin(): Promise<void> {
     const { env, given, log } = this
     const volume = this.part === 'server' ? () => foundOnVolume(given) : null
-    void followState(given, { volume, hear: state => this.hear(state), log })
+    followState(given, { volume, hear: state => this.hear(state), log })
     for (let told = '', looks = 0; this.obstacle() !== null; await sleep(LOOK_EVERY_MS)) {
       if (++looks > 10 && this.obstacle() !== told) log(`This pod waits: ${(told = this.obstacle()!)}`)
     }

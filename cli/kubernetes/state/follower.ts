@@ -2,14 +2,12 @@
  * A pod's copy of the state. It comes from the API; while that fails, from the pod's last copy or from the
  * mounted Secret, whichever is newer. So a pod starts without the manager, and without the API.
  */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Api } from '../api.ts'
 import { required } from '../pod.ts'
 import { type Secret, Secrets } from '../secrets.ts'
 import { runPath, stateAt } from './in-force.ts'
 import { type Found, STATE_KEY, type State, VOLUME_KEY } from './state.ts'
 
-const RETRY_MS = { first: 250, most: 5000 }
 /** How long a starting pod waits for the API before it takes a copy. */
 const FIRST_ANSWER_MS = 5000
 
@@ -21,7 +19,7 @@ interface FollowerOptions {
 }
 
 /** Goes on for the life of the process, which it does not prolong. */
-export async function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): Promise<void> {
+export function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): void {
   const { volume, hear, log } = options
   const name = required(env, 'HOLDFAST_STATE')
   let last: State | null = null
@@ -50,14 +48,8 @@ export async function followState(env: NodeJS.ProcessEnv, options: FollowerOptio
     // After a conflict the watch tells of the other change, and after any other failure it is read again.
     if (secret !== null && volume !== null) mend(secret).catch(() => {})
   }
-  for (let failures = 0; ; ) {
-    try {
-      await secrets.watch(name, heard)
-      failures = 0
-    } catch (error) {
-      if (failures++ === 0) log(`The Secret ${name} cannot be read: ${(error as Error).message}`)
-      takeCopy()
-    }
-    await sleep(Math.min(RETRY_MS.first * 2 ** failures, RETRY_MS.most), undefined, { ref: false })
-  }
+  secrets.follow(name, heard, ({ message }, isFirst) => {
+    if (isFirst) log(`The Secret ${name} cannot be read: ${message}`)
+    takeCopy()
+  })
 }
