@@ -89,6 +89,7 @@ export interface LazyCode {
   sort(): { sortKey(ctx: NodeContext, args: Args, readOnly: boolean): void }
   memoryStats(): { replyStats: Run }
   streamInfo(): { replyStream: Run }
+  xnack(): { runXnack: Run }
 }
 
 export interface Subsystems {

@@ -12,6 +12,7 @@ import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
+import type * as Xnack from '../commands/stream/xnack-code.ts'
 import type * as Increx from '../commands/string/increx-code.ts'
 import type * as Lcs from '../commands/string/reply-common.ts'
 import type * as Series from '../commands/time-series/queries.ts'
@@ -63,4 +64,5 @@ export const lazyCode: NodePorts['lazyCode'] = {
     createRequire(import.meta.url)('../commands/stream/info/reply-stream.ts'),
   ),
   trunks: lazyModule<typeof Trunks>(() => createRequire(import.meta.url)('../node/served-trunk.ts')),
+  xnack: lazyModule<typeof Xnack>(() => createRequire(import.meta.url)('../commands/stream/xnack-code.ts')),
 }
