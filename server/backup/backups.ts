@@ -251,7 +251,7 @@ export class Backups implements LocalBackups {
     this.bound()
     const hasRested = this.isResting
     if (this.rests()) return
-    if (!server.authority.may('archive')) return this.forget()
+    if (!server.authority.may('archive')) return this.suspend()
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
     this.obey(hasRested)
@@ -436,11 +436,16 @@ export class Backups implements LocalBackups {
     this.troubles.upkeep = NO_UPKEEP
   }
 
+  /** Stops archiving and marking. The progress and the held log stay, because a fence may end soon. */
+  private suspend(): void {
+    this.relieve()
+    this.marker.endTenure()
+  }
+
   /** Stops archiving and drops the held log, because that can no longer continue the history in the store. */
   forget(): void {
-    this.relieve()
+    this.suspend()
     this.held.clear()
-    this.marker.endTenure()
     this.progress = null
     this.restorableMs = 0
     this.troubles.history = 'unknown'

@@ -66,6 +66,20 @@ test('a removed primary vouches for no data in a comparison', async () => {
   expect(it.ask(1, `REPLCONF VERIFY-RESULT ${check}`)).toContain('the primary takes no writes')
 })
 
+test('a primary that is fenced for a moment keeps the progress of its history, and goes on', async () => {
+  const it = await Estate.founded('no', 1, [BACKUPS])
+  it.world.run(5000)
+  const { backups, server } = it.servers.get(1).node
+  const { exclusion } = server.authority
+  server.authority.exclusion = () => 'its state file was damaged'
+  it.world.run(1500)
+  expect(backups.progress, 'the progress').not.toBeNull()
+  server.authority.exclusion = exclusion
+  it.ask(1, 'SET k later')
+  it.world.run(5000)
+  expect(stringAt(await restored(it.world), 'k')).toBe('later')
+})
+
 test('an empty primary begins no backups before it is founded', async () => {
   const it = new Estate('no', 'one', 1, [BACKUPS])
   it.world.run(5000)
