@@ -7,6 +7,7 @@ import { Mistake } from '../mistake.ts'
 import { replicate } from '../operation/directives.ts'
 import type { Operation, Step } from '../operation/operation.ts'
 import { nameOf, Refusal } from '../operation/refusal.ts'
+import { isWaiting } from '../site/pair.ts'
 import { activeSite } from '../site/refusal.ts'
 
 /** Without a sync set. After a restart the offsets may be unknown. */
@@ -62,12 +63,19 @@ export function relocation(op: Operation, watch: Watch, primary: Server, forgets
   }))
 }
 
-/** The wanted server, once it takes writes and every sentinel that answers names it; else what is lacking. */
+/**
+ * The wanted server, once it leads and every sentinel that answers names it; else what is lacking. It takes
+ * writes then, unless it waits for the other site, which no job of this site can hasten. That is a warning.
+ */
 export async function serving(op: Operation, isWanted: (named: Server) => boolean): Promise<Server | string> {
   const { primary, watch } = await activeSite(op, 'This')
   if (!isWanted(primary)) return `the sentinels still name ${primary.where}`
   const { quorum, authority } = primary.info ?? {}
-  if (!serves(primary)) return `it does not lead: ${quorum?.trouble ?? (authority?.reason || 'it is down')}`
+  const awaitsSite = quorum?.isLeader === true && isWaiting(primary)
+  if (!serves(primary) && !awaitsSite)
+    return `it does not lead: ${quorum?.trouble ?? (authority?.reason || 'it is down')}`
   const behind = watch.sentinels.find(({ row }) => row && !isSameServer(row, watch.newest.primary))
-  return behind === undefined ? primary : `${nameOf(behind)} names another primary`
+  if (behind !== undefined) return `${nameOf(behind)} names another primary`
+  if (awaitsSite) op.warn(`${primary.where} leads, but serves nothing yet: ${authority!.reason}`)
+  return primary
 }

@@ -8,7 +8,7 @@ import { isDown } from '../../shared/health/report.ts'
 import { IF_GONE } from '../../shared/replication/remedies.ts'
 import { byLatestData, summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
 import type { Info } from '../deployment/info.ts'
-import { answers, contactAt, isSameProcess, type Server, type Watch } from '../deployment/model.ts'
+import { answers, contactAt, isSameProcess, type Server, serves, type Watch } from '../deployment/model.ts'
 import { question } from '../deployment/question.ts'
 import { Mistake } from '../mistake.ts'
 import { runJob } from '../operation/command.ts'
@@ -68,8 +68,10 @@ async function relocateTo(op: Operation, flags: RelocateFlags): Promise<void> {
   }
   if (op.dryRun) return
   const gaveUp = (lack: string): string => `${primary.where} was made the primary, but ${lack}`
-  await op.until(() => serving(op, named => isSameProcess(named, primary)), { gaveUp })
-  print(`The primary of ${watch.name} is ${primary.where}, and it takes writes again.`)
+  const leader = await op.until(() => serving(op, named => isSameProcess(named, primary)), { gaveUp })
+  print(
+    `The primary of ${watch.name} is ${primary.where}${serves(leader) ? ', and it takes writes again' : ''}.`,
+  )
 }
 
 async function movedTo(op: Operation, { sentinels }: Watch, text: string): Promise<Moved> {

@@ -4,6 +4,7 @@ import { failOver } from '../../../cli/cluster/failover.ts'
 import { operate } from '../../../cli/operation/operation.ts'
 import { switchTo } from '../../../cli/site/switch.ts'
 import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { acceptLoss } from '../../../cli/tools/quorum/accept-loss.ts'
 import { formed } from '../cluster/formed.ts'
 import { idOf } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
@@ -58,6 +59,24 @@ test('a switch and its dry run look at the disks, the sentinels and the users of
   await refused(/1 of 3 sentinels would work/)
   expect(await run(false, true)).toMatchObject({ role: 'active' })
   expect(tool.stderr).toMatch(/1 of 3 sentinels.*the user former/s)
+})
+
+test('a loss is accepted at the active site while its standby is still away', async () => {
+  const east = new Site('receipt', 'east').start().found()
+  const west = new Site('receipt', 'west', east).start().found()
+  const { world } = east
+  const { record } = west.servers[1].node.deployment
+  east.until(() => east.ask(east.servers[1], `SITE JOIN ${JSON.stringify(record)}`) === 'OK')
+  world.run(3000)
+  for (const site of [east, west]) for (const n of [1, 2, 3]) site.servers[n].losePower()
+  for (const n of [1, 2, 3]) east.servers[n].boot()
+  world.run(20_000)
+  const seeds = east.entries([1, 2, 3]).filter(({ kind }) => kind === 'sentinel')
+  const tool = new ToolProcess(world)
+  const warnings: string[] = []
+  const options = { waitMs: 30_000, warn: line => warnings.push(line) }
+  await tool.finish(() => operate(bareTarget(seeds), options, acceptLoss))
+  expect(warnings.at(-1)).toContain('leads, but serves nothing yet')
 })
 
 test('a change of members neither counts on a full disk, nor hands over to one', async () => {
