@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
+import { Estate } from '../members-tool/estate.ts'
 import { start } from '../proxy/start.ts'
 import type { Machine } from '../world/machine.ts'
 import { Recorded } from './recorded.ts'
@@ -61,6 +62,29 @@ test('the servers go on when all are back after a loss of power', () => {
   const since = Number(it.info(a, 'writes_lost_since'))
   expect(since).toBeLessThanOrEqual(it.lateSecond)
   expect(since).toBeGreaterThan(it.lateSecond - 10)
+})
+
+test('the journal of the deployment has a critical event that says from when writes may be missing', async () => {
+  const it = new Estate()
+  // Only processes that start in such a world keep a journal.
+  it.world.written = { server: [], sentinel: [], proxy: [] }
+  for (const each of [...it.servers.values(), ...it.sentinels.values()]) {
+    each.kill()
+    each.boot()
+  }
+  await it.found()
+  it.world.run(3000)
+  for (const server of it.servers.values()) server.losePower()
+  for (const server of it.servers.values()) server.boot()
+  it.world.run(15_000)
+  for (const { node } of it.sentinels.values()) {
+    const events = node.sentinel.journals
+      .get('m')
+      .journal.entries.filter(({ topic }) => topic === 'power loss')
+    expect(events).toMatchObject([
+      { severity: 'critical', text: expect.stringMatching(/\d\d:\d\d:\d\d.* may be missing/) },
+    ])
+  }
 })
 
 test('a recovery takes the longest log', () => {
