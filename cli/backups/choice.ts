@@ -7,7 +7,7 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { keysOf, lastAccident, momentBefore, type ShardFlush } from './flushes.ts'
 import { lastMoments } from './last-data.ts'
 import { flushText, type Moment, momentAt } from './moment.ts'
-import type { ShardHistory } from './shard-history.ts'
+import type { Point, ShardHistory } from './shard-history.ts'
 import { type Archiving, prefer, type Source } from './source.ts'
 import { LATEST, readTime, timeText } from './times.ts'
 
@@ -94,8 +94,17 @@ export async function* choices(
   for await (const moment of moments) {
     if (moment.askedMs === LATEST) endMs = moment.points[0]!.timeMs
     if (askedMs === LATEST) expectPast(endMs)
+    else for (const point of moment.points) warnOfBreak(point)
     yield { moment, pin: { untilMs: endMs, isUndo: false }, mayBeOld }
   }
+}
+
+function warnOfBreak({ history, timeMs, isCurrent, resumedMs }: Point): void {
+  if (!isCurrent || resumedMs === undefined) return
+  warn(
+    `The history${history.ofShard} breaks off at ${timeText(timeMs)}, so the last writes before that stop may ` +
+      `be missing. It begins again after ${timeText(resumedMs)}; "holdfast backups" lists the times.`,
+  )
 }
 
 function expectPast(timeMs: number): void {

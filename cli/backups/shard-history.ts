@@ -33,6 +33,8 @@ export interface Point {
   readonly timeMs: number
   /** Whether it stands for the time that was asked for; if not, that lies in a gap or after the end. */
   readonly isCurrent: boolean
+  /** Set if the history breaks off here and begins again at this time. Its last writes may not be archived. */
+  readonly resumedMs?: number
   /** Why it cannot be restored. That matters only if the shard is needed. */
   readonly damage: Mistake | null
 }
@@ -250,12 +252,12 @@ export class ShardHistory {
     if (this.isInHole(timeMs)) return { ...point, isCurrent: false }
     const [next] = later.sort((a, b) => a.start - b.start)
     if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
-    const hasRestarted = this.facts.some(
-      fact => /^(start|gap)$/.test(fact.kind) && fact.timeMs > point.timeMs && fact.timeMs <= timeMs,
-    )
+    const restarts = this.facts.filter(fact => /^(start|gap)$/.test(fact.kind) && fact.timeMs > point.timeMs)
+    const resumedMs = Math.min(...restarts.map(fact => fact.timeMs))
     const mayBeElsewhere = this.isOfSite && !this.timelines.preferred.includes(point.segment.timeline)
     const isQuiet = next === undefined && timeMs - point.timeMs <= QUIET_MS
-    return { ...point, isCurrent: isQuiet && !hasRestarted && !mayBeElsewhere }
+    const isCurrent = isQuiet && timeMs < resumedMs && !mayBeElsewhere
+    return { ...point, isCurrent, ...(restarts.length > 0 && { resumedMs }) }
   }
 
   private isInHole(timeMs: number): boolean {

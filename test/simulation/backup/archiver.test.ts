@@ -1,5 +1,6 @@
 /* Who archives, and what can be restored, in scenarios with three servers. */
 import { expect, test } from 'vitest'
+import { choices } from '../../../cli/backups/choice.ts'
 import { ShardHistory } from '../../../cli/backups/shard-history.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
@@ -7,6 +8,7 @@ import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
+import { ToolProcess } from '../world/tool-ports.ts'
 import { restored } from './restored.ts'
 
 const SMALL_BUFFER = 'backup-buffer-size 1mb'
@@ -218,6 +220,24 @@ test.each([
     await expect(counted(inGap)).rejects.toThrow(/is outside the history; the last moment before it is 2023-/)
   },
 )
+
+test('a restore of a moment shortly after the history broke off warns that writes may be missing', async () => {
+  const { world, servers, count } = archiving('quorum-writes receipt\nappendonly yes')
+  count(servers[0], 2000)
+  for (const server of servers) server.losePower()
+  world.run(3000)
+  const inOutage = new Date(EPOCH_MS + world.time.now - 1000).toISOString()
+  for (const server of servers) server.boot()
+  world.run(15_000)
+  const tool = new ToolProcess(world)
+  const warnings = async (at: string) => {
+    const source = { histories: await ShardHistory.allIn(world.store.forTools), lag: null }
+    await tool.finish(() => choices(source, { at }).next())
+    return tool.stderr
+  }
+  expect(await warnings(new Date(EPOCH_MS + world.time.now - 1000).toISOString())).toBe('')
+  expect(await warnings(inOutage)).toMatch(/^The history breaks off at .* may be missing/)
+})
 
 test('an archiver that hears late of its own progress leaves no gap', async () => {
   const { trio, world, servers, archivers, periods } = archiving('backup-buffer-size 1mb')
