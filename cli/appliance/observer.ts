@@ -172,7 +172,7 @@ export class Observer {
     if (!port || port === this.namedPort) return
     this.namedPort = port
     const node = this.plan.nodes.find(each => each.port === port)
-    this.promoted(node, `the sentinels made ${node?.name ?? 'a stranger'} (${host}:${port}) the primary`)
+    this.promoted(node, `the sentinels name ${node?.name ?? 'a stranger'} (${host}:${port}) as the primary`)
   }
 
   private mostSay(views: readonly Fields[], field: string): string | undefined {

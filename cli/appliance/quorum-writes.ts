@@ -7,8 +7,8 @@ import { commandFor, type Settings, setting, type Words } from './wording.ts'
 export function explainHalt(settings: Settings, words: Words): string {
   return [
     'The servers may have lost acknowledged writes, so they take no new ones. That happens when files are',
-    'removed, or when the machine goes down while the appliance runs (about the last second may be missing)',
-    'and quorum-after-power-loss is not "continue".',
+    'removed, or when the machine goes down while the appliance runs (about the last second may be missing).',
+    'They go on by themselves only if each has all its files, and quorum-after-power-loss allows it.',
     'If a server\'s log says "Damage found", it lacks all that follows the damage, which may be everything.',
     'Backups can be restored after the next step.',
     'Nothing was changed. To go on with the latest data that is left:',

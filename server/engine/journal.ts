@@ -12,6 +12,8 @@ export interface ServerJournal {
   flushes(db: number, keys: number, undoMs: number): void
   /** `sourceMs` is 0 for a file. */
   restores(restore: { sourceMs: number; isEnd: boolean }, undoMs: number): void
+  /** This server leads after a loss of power. The text says which writes may be missing. */
+  recovers(text: string): void
   /** Records what `work` does to the users and to these directives, for a client of a replica. */
   forwarded(by: unknown, directives: readonly string[], work: () => void): void
 }

@@ -41,7 +41,8 @@ export const MODE_UNCONFIRMED = 'NOREPLICAS The mode is not confirmed'
 /** @param lostSince Unix seconds, or 0 if that is unknown */
 export function lossOfPower(lostSince: number): string {
   const time = new Date(lostSince * 1000).toISOString().replace('.000', '')
-  const which = lostSince === 0 ? 'The last writes before it' : `Writes from ${time} until that stop`
+  const which =
+    lostSince === 0 ? 'The last writes before that' : `Writes between ${time} and the loss of power`
   const what = 'Most servers have lost power, and have gone on with the latest data that was left'
   return `${what}. ${which} may be missing.`
 }

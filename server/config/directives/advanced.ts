@@ -263,7 +263,7 @@ export const holdfast = [
     default: 'auto',
     about:
       'when most members have lost power and all are back: `continue` with the latest data, or `wait` for ' +
-      'an operator; `auto` waits only in a sync set from before 0.7.0',
+      'an operator; `auto` waits only in a sync set from before 0.7.0 or from the promotion of a site',
   }),
   directive({
     name: 'disk-stall-timeout',

@@ -153,6 +153,11 @@ export class Changes implements ServerJournal {
     engine.propagation.write(Math.max(0, server.replicationLog.selected), Args.ofList(words))
   }
 
+  recovers(loss: string): void {
+    const text = `${loss} The primary is ${this.self()}.`
+    this.record({ kind: 'failover', topic: 'power loss', severity: 'critical', text })
+  }
+
   forwarded(by: unknown, directives: readonly string[], work: () => void): void {
     const after = this.watch(CLIENT(by) ? actorOf(by as Client) : this.actor(), directives)
     work()
@@ -188,7 +193,8 @@ export class Changes implements ServerJournal {
     // The name that rename-command has given it is a secret.
     const words = upperCase(name).split('|')
     const text = `${this.self()} was sent ${[...words, ...wordsFrom(args, words.length)].join(' ')}.`
-    return () => this.record({ kind, topic: name, severity: 'info', text }, client)
+    const severity = name === 'quorum|accept-loss' ? 'critical' : 'info'
+    return () => this.record({ kind, topic: name, severity, text }, client)
   }
 }
 

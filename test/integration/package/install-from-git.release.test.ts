@@ -63,9 +63,9 @@ test(
     }
 
     process.kill(Number(/^primary +\S+ +(\d+)/m.exec(up.said.stdout)[1]), 'SIGKILL')
-    await up.says(/the sentinels made server-[23] /)
+    await up.says(/the sentinels name server-[23] /)
     // That takes only two of the sentinels.
-    const [, promoted] = /the sentinels made server-[23] \(127.0.0.1:(\d+)\)/.exec(up.said.stdout)
+    const [, promoted] = /the sentinels name server-[23] \(127.0.0.1:(\d+)\)/.exec(up.said.stdout)
     await expect
       .poll(() => ask(sentinelPort, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'))
       .toContain(promoted)

@@ -64,8 +64,9 @@ test('the servers go on when all are back after a loss of power', () => {
   expect(since).toBeGreaterThan(it.lateSecond - 10)
 })
 
-test('the journal of the deployment has a critical event that says from when writes may be missing', async () => {
-  const it = new Estate()
+/** A recorded deployment whose servers are back after a loss of power. */
+async function withJournal(...directives: string[]) {
+  const it = new Estate('receipt', 'one', 1, directives)
   // Only processes that start in such a world keep a journal.
   it.world.written = { server: [], sentinel: [], proxy: [] }
   for (const each of [...it.servers.values(), ...it.sentinels.values()]) {
@@ -77,14 +78,23 @@ test('the journal of the deployment has a critical event that says from when wri
   for (const server of it.servers.values()) server.losePower()
   for (const server of it.servers.values()) server.boot()
   it.world.run(15_000)
-  for (const { node } of it.sentinels.values()) {
-    const events = node.sentinel.journals
-      .get('m')
-      .journal.entries.filter(({ topic }) => topic === 'power loss')
-    expect(events).toMatchObject([
-      { severity: 'critical', text: expect.stringMatching(/\d\d:\d\d:\d\d.* may be missing/) },
-    ])
-  }
+  const { journal } = it.sentinels.get(1).node.sentinel.journals.get('m')
+  const critical = () =>
+    journal.entries.filter(({ kind, severity }) => kind === 'failover' && severity === 'critical')
+  return { it, critical: () => critical().map(({ text }) => text) }
+}
+
+test('a recovery is a critical event that says from when writes may be missing', async () => {
+  const { critical } = await withJournal()
+  expect(critical()).toEqual([expect.stringMatching(/\d\d:\d\d:\d\d.* may be missing. The primary is 10\./)])
+})
+
+test('a loss that an operator accepts is a critical event too', async () => {
+  const { it, critical } = await withJournal('quorum-after-power-loss wait')
+  expect(critical()).toEqual([])
+  expect(it.ask(1, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+  it.world.run(5000)
+  expect(critical()).toEqual([expect.stringContaining('was sent QUORUM ACCEPT-LOSS')])
 })
 
 test('a recovery takes the longest log', () => {
