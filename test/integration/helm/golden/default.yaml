@@ -239,6 +239,8 @@
       - ports:
           - protocol: TCP
             port: 6379
+          - protocol: TCP
+            port: redis
       - ports:
           - protocol: TCP
             port: 9379
