@@ -102,8 +102,8 @@ export async function* choices(
 function warnOfBreak({ history, timeMs, isCurrent, resumedMs }: Point): void {
   if (!isCurrent || resumedMs === undefined) return
   warn(
-    `The history${history.ofShard} breaks off at ${timeText(timeMs)}, so the last writes before that stop may ` +
-      `be missing. It begins again after ${timeText(resumedMs)}; "holdfast backups" lists the times.`,
+    `The history${history.ofShard} breaks off at ${timeText(timeMs)}, so the last writes before that ` +
+      `stop may be missing. It resumes after ${timeText(resumedMs)}; "holdfast backups" lists the times.`,
   )
 }
 

@@ -33,7 +33,7 @@ export interface Point {
   readonly timeMs: number
   /** Whether it stands for the time that was asked for; if not, that lies in a gap or after the end. */
   readonly isCurrent: boolean
-  /** Set if the history breaks off here and begins again at this time. Its last writes may not be archived. */
+  /** Set if the history breaks off here and resumes at this time. Its last writes may not be archived. */
   readonly resumedMs?: number
   /** Why it cannot be restored. That matters only if the shard is needed. */
   readonly damage: Mistake | null
