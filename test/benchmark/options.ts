@@ -73,7 +73,7 @@ const groups = Map.groupBy(workloads, ({ group }) => group)
 const usage = `usage: make bench ARGS="..."
   --quick           fewer rounds, requests and keys; the comparison only as an appliance
   --only PARTS      all, or some of ${partNames.join(',')}; throughput by default
-  --rounds N        11 in the comparison (5 if quick), 5 in other parts (2 if quick, the sweep 3)
+  --rounds N        11 in the comparison and 8 at the URL (5 if quick), 5 in other parts (2 if quick, the sweep 3)
 For every command (part sweep), which also takes --against:
   --cases NAMES     commands, pieces of cases with + for a space, or groups: sort,copy+hash,@geo
                     ${[...new Set(suites.map(({ group }) => `@${group}`))].join(' ')}
@@ -182,8 +182,8 @@ export function readOptions(argv: readonly string[]): Options {
     turn: hasTurn ? { rounds: rounds ?? 3, against, profile } : null,
     url: {
       rows: urlRows.filter(row => hasUrl && (urlWords ?? ['all']).some(word => isUrlRowCalled(row, word))),
-      rounds: rounds ?? (quick ? 2 : 5),
-      seconds: 2.5 * scale,
+      rounds: rounds ?? (quick ? 5 : 8),
+      seconds: scale,
       against,
     },
   }

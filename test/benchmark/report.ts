@@ -3,7 +3,7 @@ import type { Setup } from './lineup.ts'
 import type { Figure, Workload } from './row.ts'
 import { markdownTable, median } from './table.ts'
 import type { Result, Sample, Series } from './throughput.ts'
-import { type Bar, judge, ratios, type Verdict, verdicts } from './verdict.ts'
+import { type Bar, judge, ratios, ratioText, type Verdict, verdicts } from './verdict.ts'
 
 const titles: Record<Figure, string> = {
   cpu: 'CPU per request, µs (user + system)',
@@ -72,11 +72,8 @@ function lineOf(result: Result, figure: Figure, bar: Bar, values: Values): Line 
   const { workload, setup, series } = result
   const first = (role: Series['role']) => values(series.find(each => each.role === role)!)
   const peer = fasterPeer(result)
-  const { ratio, control, verdict } = judge(
-    ratios(first('subject'), values(peer)),
-    ratios(first('control'), first('peer')),
-    bar,
-  )
+  const controls = ratios(first('control'), first('peer'))
+  const { ratio, control, verdict } = judge(ratios(first('subject'), values(peer)), controls, bar)
   const cells: Line['cells'] = { row: rowName(workload) }
   for (const each of series.filter(({ role }) => role !== 'control')) {
     const value = median(values(each))
@@ -85,7 +82,7 @@ function lineOf(result: Result, figure: Figure, bar: Bar, values: Values): Line 
   }
   const limit = 'atMost' in bar ? `<= ${bar.atMost}` : `>= ${bar.atLeast}`
   cells.floor ??= ''
-  cells.ratio = `${ratio.median.toFixed(2)} (${ratio.low.toFixed(2)}-${ratio.high.toFixed(2)})`
+  cells.ratio = ratioText(ratio, controls)
   cells.control = `${((control - 1) * 100).toFixed(1)} %`
   return {
     setup,

@@ -49,6 +49,16 @@ export function ratios(ours: readonly number[], theirs: readonly number[]): numb
   return ours.map((value, round) => value / theirs[round]!)
 }
 
+/** The factor by which two copies of one server may differ, for a ratio to mean anything. */
+const controlMax = 1.1
+
+/** @param controls each round's ratio of the two copies */
+export function ratioText({ median: middle, low, high }: Spread, controls: readonly number[]): string {
+  const control = median(controls)
+  const isQuiet = control <= controlMax && control >= 1 / controlMax
+  return isQuiet ? `${middle.toFixed(2)} (${low.toFixed(2)}-${high.toFixed(2)})` : 'too noisy'
+}
+
 export interface Judgement {
   ratio: Spread
   /** The factor, 1 or more, by which two copies of one server may seem to differ. */

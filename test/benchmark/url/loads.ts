@@ -1,17 +1,21 @@
-// The rows that every deployment takes part in. Each yields its figures for one round.
+// The rows that every deployment takes part in.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { RawClient } from '../../support/raw-client.ts'
+import { encodeRequest, RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { familyCpuUs, pssBytes } from '../process-usage.ts'
 import { type Load, redisBenchmark } from '../redis-benchmark.ts'
+import { follow, type Schedule } from '../schedule.ts'
 import { type Deployment, kinds } from './deployments.ts'
 import { pace } from './pace.ts'
 
 /** By their names, with units. */
 export type Figures = Record<string, number>
 
-/** @param seconds about how long the measured load lasts */
-export type Measure = (deployment: Deployment, seconds: number) => Promise<Figures>
+/** Runs the load for about so long, and returns its figures. */
+export type Round = (seconds: number) => Promise<Figures>
+
+/** Prepares a deployment for the rounds of a row. */
+export type Row = (deployment: Deployment) => Promise<Round>
 
 /** Sends so many requests, and returns their rate. */
 type Send = (requests: number) => Promise<number>
@@ -38,27 +42,26 @@ async function demandSamePrimary({ primaryPort }: Deployment): Promise<void> {
   if (!role.startsWith('master')) throw new Error('the primary has changed')
 }
 
-/** Four processes compile during the warm-up. It also finds the number of requests for the measurement. */
-async function underLoad(deployment: Deployment, seconds: number, least: number, send: Send) {
+/** Each round takes its number of requests, a multiple of `least`, from the rate of the one before. */
+function saturating(deployment: Deployment, least: number, send: Send): Round {
   let rate = 0
-  const lasting = (time: number) => least * Math.max(1, Math.round((rate * time) / least))
-  for (const end = performance.now() + seconds * 3000; performance.now() < end; )
-    rate = await send(lasting(seconds / 3))
-  const requests = lasting(seconds)
-  const used = cpuMeter(deployment)
-  rate = await send(requests)
-  const figures: Figures = { 'requests/s': rate, ...split('CPU, µs', used(), requests) }
-  await demandSamePrimary(deployment)
-  return figures
+  return async seconds => {
+    const requests = least * Math.max(1, Math.round((rate * seconds) / least))
+    const used = cpuMeter(deployment)
+    rate = await send(requests)
+    const figures: Figures = { 'requests/s': rate, ...split('CPU, µs', used(), requests) }
+    await demandSamePrimary(deployment)
+    return figures
+  }
 }
 
-function benchmark(command: 'SET' | 'GET', shape: Shape): Measure {
-  return async (deployment, seconds) => {
+function benchmark(command: 'SET' | 'GET', shape: Shape): Row {
+  return async deployment => {
     const server = { port: deployment.port, pid: deployment.pids.primary[0]! }
     if (command === 'GET') await fill(deployment, shape)
     const send: Send = async requests =>
       (await redisBenchmark(server, { ...shape, words: ['-t', command], requests })).perSecond
-    return underLoad(deployment, seconds, 500 * shape.pipeline, send)
+    return saturating(deployment, 500 * shape.pipeline, send)
   }
 }
 
@@ -67,40 +70,49 @@ async function fill({ port }: Deployment, { keyspace = 0, valueBytes = 0 }: Shap
   const client = await RawClient.connect({ port })
   const value = Buffer.alloc(valueBytes, 'x')
   const key = (at: number) => `key:${String(at).padStart(12, '0')}`
-  await write(
-    client,
-    Array.from({ length: keyspace }, (_, at) => ['SET', key(at), value]),
-  )
+  const requests = Array.from({ length: keyspace }, (_, at) => ['SET', key(at), value])
+  for (const reply of await client.pipeline(requests)) if (reply.kind === 'error') throw new Error(reply.text)
   client.close()
 }
 
-async function write(client: RawClient, requests: Parameters<RawClient['pipeline']>[0]): Promise<void> {
-  for (const reply of await client.pipeline(requests)) if (reply.kind === 'error') throw new Error(reply.text)
+const loneWriter: Row = async deployment => {
+  const waits = !deployment.confirmsWrites
+  const steps = [['SET', 'lone', 'x'.repeat(64)], ...(waits ? [['WAIT', '1', '0']] : [])]
+  const request = Buffer.concat(steps.map(encodeRequest))
+  const replyBytes = (waits ? '+OK\r\n:1\r\n' : '+OK\r\n').length
+  return saturating(deployment, 100, async requests => {
+    let answered = 0
+    let elapsedMs = 0
+    // All requests are due at the start, but each only after the reply before it.
+    const schedule: Schedule = {
+      dueMs: at => (at <= answered && at < requests ? 0 : Number.POSITIVE_INFINITY),
+      request: () => request,
+      replyBytes: () => replyBytes,
+      answered(_, ms) {
+        answered++
+        elapsedMs = ms
+      },
+    }
+    await follow(deployment.port, [schedule])
+    return (requests * 1000) / elapsedMs
+  })
 }
 
-const loneWriter: Measure = async (deployment, seconds) => {
-  const client = await RawClient.connect({ port: deployment.port })
-  const step = [['SET', 'lone', 'x'.repeat(64)], ...(deployment.confirmsWrites ? [] : [['WAIT', 1, 0]])]
-  return underLoad(deployment, seconds, 100, async requests => {
-    const start = performance.now()
-    for (let sent = 0; sent < requests; sent++) await write(client, step)
-    return (requests * 1000) / (performance.now() - start)
-  }).finally(() => client.close())
-}
-
-function againstDirect(measure: Measure): Measure {
-  return async (deployment, seconds) => {
-    const through = await measure(deployment, seconds)
-    const direct = await measure({ ...deployment, port: deployment.primaryPort }, seconds)
-    const name = 'CPU, µs: primary'
-    return { ...through, "the primary's CPU, to that of a direct request": through[name]! / direct[name]! }
+function againstDirect(row: Row): Row {
+  return async deployment => {
+    const atUrl = await row(deployment)
+    const atPrimary = await row({ ...deployment, port: deployment.primaryPort })
+    return async seconds => {
+      const [through, direct] = [await atUrl(seconds), await atPrimary(seconds)]
+      const name = 'CPU, µs: primary'
+      return { ...through, "the primary's CPU, to that of a direct request": through[name]! / direct[name]! }
+    }
   }
 }
 
-const atRest: Measure = async (deployment, seconds) => {
-  await sleep(seconds * 8000)
+export const atRest: Row = async deployment => async seconds => {
   const [start, used] = [performance.now(), cpuMeter(deployment)]
-  await sleep(seconds * 5000)
+  await sleep(seconds * 2000)
   return {
     ...split('CPU, % of a core', used(), (performance.now() - start) * 10),
     ...split('memory, MB', byKind(deployment, pssBytes), 1e6),
@@ -110,21 +122,20 @@ const atRest: Measure = async (deployment, seconds) => {
 const small: Shape = { pipeline: 1, keyspace: 10_000, valueBytes: 64 }
 const large: Shape = { pipeline: 1, keyspace: 200, valueBytes: 50_000 }
 
-export const paced: Measure = async (deployment, seconds) => {
-  const run = (length: number) => pace(deployment.port, length, small.keyspace!, small.valueBytes!)
+export const paced: Row = async deployment => {
   await fill(deployment, small)
-  await run(8 * seconds)
-  const used = cpuMeter(deployment)
-  const times = await run(2 * seconds)
-  const cpu = split('CPU, µs', used(), times.length)
-  await demandSamePrimary(deployment)
-  const at = (share: number) => times[Math.floor(share * times.length)]!
-  return { ...cpu, 'p50, ms': at(0.5), 'p99, ms': at(0.99) }
+  return async seconds => {
+    const used = cpuMeter(deployment)
+    const times = await pace(deployment.port, seconds, small.keyspace!, small.valueBytes!)
+    const cpu = split('CPU, µs', used(), times.length)
+    await demandSamePrimary(deployment)
+    const at = (share: number) => times[Math.floor(share * times.length)]!
+    return { ...cpu, 'p50, ms': at(0.5), 'p99, ms': at(0.99) }
+  }
 }
 
-/** In the order of a round: the large writes come last, because they leave rewrites and backups running. */
-export const loads: Record<string, Measure> = {
-  rest: atRest,
+/** In the order of a run: the large writes come last, because they leave rewrites and backups running. */
+export const loads: Record<string, Row> = {
   'get-p1': againstDirect(benchmark('GET', small)),
   'get-p16': benchmark('GET', { ...small, pipeline: 16 }),
   'set-p1': againstDirect(benchmark('SET', small)),

@@ -1,20 +1,20 @@
 /*
- * The part `url`: whole deployments, measured where applications connect. An idle one takes CPU time, and a
- * stopped one fails over when it goes on; so each is started for its turn of a round, and runs alone.
+ * The part `url`: whole deployments, measured where applications connect. The speed of a machine drifts within
+ * seconds. So all deployments run at once, and take turns under the load in short rounds.
  */
 import { join } from 'node:path'
 import preparePrograms, { program } from '../../support/programs.ts'
 import { buildEarlier } from '../lineup.ts'
 import { markdownTable, median } from '../table.ts'
-import { ratios, spreadOf } from '../verdict.ts'
+import { ratios, ratioText, spreadOf } from '../verdict.ts'
 import { crowds } from './crowds.ts'
-import { startUp, startValkey, startWithoutRings, startWithTls } from './deployments.ts'
-import { type Figures, loads, paced } from './loads.ts'
+import { type Deployment, startUp, startValkey, startWithoutRings, startWithTls } from './deployments.ts'
+import { atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
 
 export interface UrlOptions {
   rows: string[]
   rounds: number
-  /** Of one load. */
+  /** Of one round. */
   seconds: number
   against: string | undefined
 }
@@ -27,36 +27,78 @@ interface Contestant {
   results: Record<string, Figures[]>
 }
 
-/** The paced load on other deployments. */
-const variants = { 'paced-epoll': startWithoutRings, 'paced-tls': startWithTls }
+/** Rows that share their deployments. */
+interface Group {
+  start(cli?: string): Promise<Deployment>
+  rows: Record<string, Row>
+  /** Each deployment runs by itself, because processes of one program share pages, and so their memory. */
+  isAlone?: boolean
+}
 
-export const urlRows = [loads, variants, crowds].flatMap(Object.keys)
+const startPlain = (cli?: string) => (cli === undefined ? startValkey() : startUp(cli))
+
+const groups: Group[] = [
+  { start: startPlain, rows: { rest: atRest }, isAlone: true },
+  { start: startPlain, rows: loads },
+  { start: startWithoutRings, rows: { 'paced-epoll': paced } },
+  { start: startWithTls, rows: { 'paced-tls': paced } },
+]
+
+/** Four processes compile during these. */
+const WARM_UP_ROUNDS = 9
+/** Each round of a crowd starts appliances of its own. */
+const CROWD_ROUNDS_MAX = 3
+
+export const urlRows = [...groups.map(({ rows }) => rows), crowds].flatMap(Object.keys)
 
 /** By its name, or one of its words. */
 export const isUrlRowCalled = (row: string, word: string): boolean =>
   word === 'all' || `-${row}-`.includes(`-${word}-`)
 
-/** @returns what has failed */
-async function takeTurn({ name, cli, results }: Contestant, round: number, { rows, seconds }: UrlOptions) {
-  const failures: string[] = []
-  const note = (what: string) => (error: Error) =>
-    void failures.push(`${name}, round ${round + 1}, ${what}: ${error.message}`)
-  const record = (row: string, figures: Promise<Figures>) =>
-    figures.then(measured => {
-      results[row] ??= []
-      results[row][round] = measured
-    }, note(row))
-  const loaded = rows.filter(row => row in loads)
-  if (loaded.length > 0) {
-    await using deployment = await (cli === undefined ? startValkey() : startUp(cli)).catch(note('the start'))
-    if (deployment) for (const row of loaded) await record(row, loads[row]!(deployment, seconds))
+/** Returns undefined, and notes the failure, if the work fails. */
+type Attempt = <T>(who: Contestant, what: string, work: Promise<T>) => Promise<T | undefined>
+
+async function runGroup(group: Group, contestants: Contestant[], options: UrlOptions, attempt: Attempt) {
+  const rows = Object.entries(group.rows).filter(([name]) => options.rows.includes(name))
+  if (rows.length === 0) return
+  await using started = new AsyncDisposableStack()
+  const deployments = new Map<Contestant, Deployment>()
+  for (const each of contestants) {
+    const deployment = await attempt(each, `the start for ${rows[0]![0]}`, group.start(each.cli))
+    if (deployment) deployments.set(each, started.use(deployment))
   }
-  for (const [row, start] of Object.entries(variants).filter(([row]) => rows.includes(row))) {
-    await using deployment = await start(cli).catch(note(`the start for ${row}`))
-    if (deployment) await record(row, paced(deployment, seconds))
+  for (const [name, prepare] of rows) {
+    console.error(`${name}: ${contestants.map(each => each.name).join(', ')} ...`)
+    const turns = new Map<Contestant, Round>()
+    for (const [each, deployment] of deployments) {
+      const turn = await attempt(each, name, prepare(deployment))
+      if (turn) turns.set(each, turn)
+    }
+    for (let round = -WARM_UP_ROUNDS; round < options.rounds; round++) {
+      for (const [each, turn] of round % 2 === 0 ? [...turns] : [...turns].reverse()) {
+        const figures = await attempt(each, name, turn(options.seconds))
+        if (figures === undefined) turns.delete(each)
+        else if (round >= 0) record(each, name, round, figures)
+      }
+    }
   }
-  for (const row of rows) if (cli !== undefined && row in crowds) await record(row, crowds[row]!(cli))
-  return failures
+}
+
+async function runCrowds(contestants: Contestant[], { rows, rounds }: UrlOptions, attempt: Attempt) {
+  for (const row of rows.filter(each => each in crowds)) {
+    for (let round = 0; round < Math.min(rounds, CROWD_ROUNDS_MAX); round++) {
+      for (const each of contestants.filter(({ cli }) => cli !== undefined)) {
+        console.error(`${row}, round ${round + 1}: ${each.name} ...`)
+        const figures = await attempt(each, row, crowds[row]!(each.cli!))
+        if (figures) record(each, row, round, figures)
+      }
+    }
+  }
+}
+
+function record({ results }: Contestant, row: string, round: number, figures: Figures): void {
+  results[row] ??= []
+  results[row][round] = figures
 }
 
 function table({ rows, rounds }: UrlOptions, ours: Contestant, others: Contestant[], control: Contestant) {
@@ -68,14 +110,17 @@ function table({ rows, rounds }: UrlOptions, ours: Contestant, others: Contestan
       if (Number.isNaN(middle)) return ''
       return middle < 100 ? middle.toPrecision(3) : Math.round(middle).toLocaleString('en')
     }
-    const ratio = (of: Contestant, to: Contestant) => {
-      const each = ratios(series(of), series(to)).filter(Number.isFinite)
+    const ratiosOf = (of: Contestant, to: Contestant) =>
+      ratios(series(of), series(to)).filter(Number.isFinite)
+    const controls = ratiosOf(control, others[0]!)
+    const ratio = (other: Contestant) => {
+      const each = ratiosOf(ours, other)
       if (each.length === 0) return ''
-      const spread = spreadOf(each)
-      return `${spread.median.toFixed(2)} (${spread.low.toFixed(2)}-${spread.high.toFixed(2)})`
+      // Valkey takes no part in the crowds, so they have no control.
+      return ratioText(spreadOf(each), row in crowds ? [1] : controls)
     }
-    const compared = others.flatMap(other => [value(other), ratio(ours, other)])
-    return [row, figure, value(ours), ...compared, ratio(control, others[0]!)]
+    const compared = others.flatMap(other => [value(other), ratio(other)])
+    return [row, figure, value(ours), ...compared, controls.length > 0 ? median(controls).toFixed(2) : '']
   }
   return markdownTable(
     ['row', 'figure', ours.name, ...others.flatMap(({ name }) => [name, 'ratio']), 'control'],
@@ -94,11 +139,11 @@ export async function atUrl(options: UrlOptions): Promise<{ report: string; fail
   const control: Contestant = { name: 'the control', results: {} }
   const all = [...others.toSpliced(1, 0, ours), control]
   const failures: string[] = []
-  for (let round = 0; round < options.rounds; round++) {
-    for (const contestant of round % 2 === 0 ? all : all.toReversed()) {
-      console.error(`round ${round + 1}: ${contestant.name} ...`)
-      failures.push(...(await takeTurn(contestant, round, options)))
-    }
-  }
+  const attempt: Attempt = ({ name }, what, work) =>
+    work.catch(error => void failures.push(`${name}, ${what}: ${error.message}`))
+  for (const group of groups)
+    for (const contestants of group.isAlone ? all.map(each => [each]) : [all])
+      await runGroup(group, contestants, options, attempt)
+  await runCrowds(all, options, attempt)
   return { report: table(options, ours, others, control), failures }
 }

@@ -6,7 +6,7 @@ import { readOptions } from '../../benchmark/options.ts'
 import { demandPageRows, pageTable, withReport } from '../../benchmark/page.ts'
 import { report } from '../../benchmark/report.ts'
 import type { Result, Series } from '../../benchmark/throughput.ts'
-import { judge, ratios, spreadOf } from '../../benchmark/verdict.ts'
+import { judge, ratios, ratioText, spreadOf } from '../../benchmark/verdict.ts'
 import { idOf, workloads } from '../../benchmark/workloads.ts'
 
 const around = (middle: number, step: number) => [-2, 1, 0, -1, 2].map(n => middle + n * step)
@@ -22,6 +22,16 @@ describe('the spread', () => {
     [100, 42, 50.5, 59],
   ])('of the numbers up to %i', (count, low, median, high) => {
     expect(spreadOf(Array.from({ length: count }, (_, i) => count - i))).toEqual({ low, median, high })
+  })
+
+  test.each([
+    [[0.5, 1.09, 2], '2.00 (1.00-3.00)'],
+    [[0.92], '2.00 (1.00-3.00)'],
+    [[1, 1.11, 1.12], 'too noisy'],
+    [[0.9], 'too noisy'],
+    [[], 'too noisy'],
+  ])('a ratio with the controls %j reads %s', (controls, text) => {
+    expect(ratioText(spreadOf([1, 2, 3]), controls)).toBe(text)
   })
 
   test('a slow round cancels out', () => {
