@@ -30,7 +30,7 @@ keepFinds([
     'fsync that no primary has taken promises nothing in a power loss',
     'QUORUM ACCEPT-LOSS: +OK',
     {
-      seed: 1160142,
+      seed: 1160143,
       setup: {
         servers: 3,
         sentinels: 3,
@@ -49,7 +49,7 @@ keepFinds([
       faults: [
         { atMs: 59, kind: 'other mode', ms: 50, dice: 6427 },
         { atMs: 61, kind: 'promotion', ms: 200, dice: 8564 },
-        { atMs: 125, kind: 'power loss', ms: 900, dice: 6718 },
+        { atMs: 125, kind: 'power loss', ms: 5, dice: 5234 },
         { atMs: 130, kind: 'power loss', ms: 5, dice: 9630 },
         { atMs: 130, kind: 'power loss', ms: 900, dice: 7967 },
         { atMs: 477, kind: 'other mode', ms: 50, dice: 6501 },
