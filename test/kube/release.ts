@@ -160,7 +160,20 @@ export class Release {
   /** The volumes are new when the pods return. */
   async deleteWithVolumes(...names: string[]): Promise<void> {
     await this.kubectl(['delete', 'pvc', '--wait=false', ...names.map(name => `data-${name}`)])
-    await this.kubectl(['delete', 'pod', '--grace-period=1', ...names])
+    await this.deletePods(...names)
+  }
+
+  /**
+   * Deletes these pods, or all, and waits until they are gone. kubectl's own wait can miss a pod that is
+   * replaced at once, and then never ends.
+   */
+  async deletePods(...names: string[]): Promise<void> {
+    const uidsOf = async (which: string[]) =>
+      (await this.kubectl(['get', 'pod', ...which, '-o', 'jsonpath={..metadata.uid}'])).match(/\S+/g) ?? []
+    const doomed = new Set(await uidsOf(names))
+    const which = names.length > 0 ? names : ['--all']
+    await this.kubectl(['delete', 'pod', '--grace-period=1', '--wait=false', ...which])
+    await until('the pods are gone', async () => !(await uidsOf([])).some(uid => doomed.has(uid)))
   }
 
   /** Before the installation: gives it claims with copies of these pods' volumes, one after the other. */

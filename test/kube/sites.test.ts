@@ -50,8 +50,8 @@ test('the standby replaces pods that lose their volumes, and records a new one',
 
 test('the standby restarts while the active site is gone, is promoted, and the other rejoins', async () => {
   await west.kubectl('scale statefulset --all --replicas=0')
-  await west.kubectl('delete pod --all --grace-period=1')
-  await east.kubectl('delete pod --all --grace-period=1')
+  await west.deletePods()
+  await east.deletePods()
   await until('it serves reads', async () => (await ask(east, 'GET greeting')) === 'hello')
   expect(await endpointsOf(east.namespace, 'holdfast-primary')).toEqual([])
   await until('it is promoted', () => site(east, 'promote --force'))
