@@ -16,6 +16,8 @@ test.skipIf(!hasOracles)('two rows, as an appliance', async () => {
   expect(text).toContain(
     '| row | Holdfast | Valkey 9.1 | Redis 8.8 | floor | ratio | control | bar | verdict |',
   )
-  expect(text).toMatch(/^\| LPOP, pipeline 16 (\| \*?\d[^|]+){6}\| <= 0.8 \| too few rounds \|$/m)
-  expect(text).toMatch(/^\| GET (\| \*?\d[^|]+){6}\| <= 1.1 \| too few rounds \|$/m)
+  expect(text).toMatch(
+    /^\| LPOP, pipeline 16 (\| (\*?\d[^|]+|too noisy )){6}\| <= 0.8 \| too few rounds \|$/m,
+  )
+  expect(text).toMatch(/^\| GET (\| (\*?\d[^|]+|too noisy )){6}\| <= 1.1 \| too few rounds \|$/m)
 })
