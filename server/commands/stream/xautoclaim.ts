@@ -5,8 +5,9 @@ import type { ServerContext } from '../../engine/context.ts'
 import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
-import { inError, openConsumer } from './consumer.ts'
+import { openConsumer } from './consumer.ts'
 import { GroupLog } from './group-log.ts'
+import { openGroup } from './open-group.ts'
 import { readBound } from './read-id.ts'
 import { replyClaimed } from './reply-claimed.ts'
 import { writeStream } from './write-stream.ts'
@@ -44,13 +45,8 @@ export const xautoclaim = command<ServerContext>({
       } else if (args.is(i, 'JUSTID')) justId = true
       else return reply.error(errors.syntax)
     }
-    const ref = writeStream(ctx, args, 1)
-    if (ref === -1) return
+    if (!openGroup(ctx, args, writeStream(ctx, args, 1))) return
     const { streams } = ctx.values
-    if (ref !== 0) streams.open(ctx.db)
-    if (ref === 0 || !streams.findGroup(args.buf, args.off[2]!, args.len[2]!)) {
-      return reply.error(`NOGROUP No such key '${inError(args, 1)}' or consumer group '${inError(args, 2)}'`)
-    }
     ctx.server.heapRoom.demandElements(ctx.client, Math.min(most, streams.pending.size))
     run(ctx, args, streams, { minIdle: Math.max(0, Number(idle)), most, justId })
   },

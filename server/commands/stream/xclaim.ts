@@ -6,6 +6,7 @@ import { UNKNOWN_READ } from '../../values/stream/stream-groups.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { inError, openConsumer } from './consumer.ts'
 import { GroupLog } from './group-log.ts'
+import { openGroup } from './open-group.ts'
 import { isFromLog } from './optional-log.ts'
 import { parseStrictId, readStrictId } from './read-id.ts'
 import { replyClaimed } from './reply-claimed.ts'
@@ -25,14 +26,8 @@ export const xclaim = command<ServerContext>({
   tips: ['nondeterministic_output'],
   keys: oneKey('RW', 'update'),
   run(ctx, args) {
-    const { reply } = ctx
-    const ref = writeStream(ctx, args, 1)
-    if (ref === -1) return
+    if (!openGroup(ctx, args, writeStream(ctx, args, 1))) return
     const { streams } = ctx.values
-    if (ref !== 0) streams.open(ctx.db)
-    if (ref === 0 || !streams.findGroup(args.buf, args.off[2]!, args.len[2]!)) {
-      return reply.error(`NOGROUP No such key '${inError(args, 1)}' or consumer group '${inError(args, 2)}'`)
-    }
     const claim = readClaim(ctx, args)
     if (claim !== null) run(ctx, args, streams, claim)
   },

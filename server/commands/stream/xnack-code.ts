@@ -2,6 +2,7 @@
  * XNACK: pending entries lose their consumer, and whoever claims next gets them first, however short their
  * idle time. A log may add EXACT: then FORCE also makes entries pending that were deleted.
  */
+
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -9,6 +10,7 @@ import { NACK_IDS_MAX, OPTIONAL_NACK } from '../../log/optional-commands.ts'
 import type { StreamId } from '../../values/stream/stream-id.ts'
 import { DELIVERIES_MAX } from '../../values/stream/stream-pending.ts'
 import { inError } from './consumer.ts'
+import { openGroup } from './open-group.ts'
 import { isFromLog, logOptional } from './optional-log.ts'
 import { readIds } from './read-ids.ts'
 import { writeStream } from './write-stream.ts'
@@ -37,13 +39,7 @@ interface Run {
 
 export function runXnack(ctx: ServerContext, args: Args): void {
   const { reply } = ctx
-  const ref = writeStream(ctx, args, 1)
-  if (ref === -1) return
-  const { streams } = ctx.values
-  if (ref !== 0) streams.open(ctx.db)
-  if (ref === 0 || !streams.findGroup(args.buf, args.off[2]!, args.len[2]!)) {
-    return reply.error(`NOGROUP No such key '${inError(args, 1)}' or consumer group '${inError(args, 2)}'`)
-  }
+  if (!openGroup(ctx, args, writeStream(ctx, args, 1))) return
   const request = readRequest(ctx, args)
   if (typeof request === 'string') return reply.error(request)
   const ids = readIds(ctx, args, request.from, request.to)

@@ -8,7 +8,7 @@ import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { type } from '../../values/type-numbers.ts'
-import { inError } from './consumer.ts'
+import { openGroup } from './open-group.ts'
 import { readBound } from './read-id.ts'
 
 const from = new StreamId()
@@ -28,16 +28,10 @@ export const xpending = command<ServerContext>({
   history: [['6.2.0', 'New filter: `IDLE`. A `(` before an ID leaves that ID out.']],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    const { reply } = ctx
     const filter = readFilter(ctx, args)
     if (filter === null) return
-    const ref = ctx.read(args, 1, type.stream)
-    if (ref === -1) return
+    if (!openGroup(ctx, args, ctx.read(args, 1, type.stream))) return
     const { streams } = ctx.values
-    if (ref !== 0) streams.open(ctx.db)
-    if (ref === 0 || !streams.findGroup(args.buf, args.off[2]!, args.len[2]!)) {
-      return reply.error(`NOGROUP No such key '${inError(args, 1)}' or consumer group '${inError(args, 2)}'`)
-    }
     if (filter === 'summary') replySummary(ctx, streams)
     else replyEntries(ctx, args, streams, filter)
   },
