@@ -33,13 +33,19 @@ function leaveFree({ node }: Machine, free: number): void {
   node.server.parts.world.process = () => ({ ...PROCESS, resources: { ...resources, checkDisk } })
 }
 
-test('a switch and its dry run look at the disks, the sentinels and the users of the standby', async () => {
+/** East is active. The record is that of west, its standby. */
+function paired() {
   const east = new Site('receipt', 'east').start().found()
   const west = new Site('receipt', 'west', east).start().found()
   const { world } = east
   const { record } = west.servers[1].node.deployment
   east.until(() => east.ask(east.servers[1], `SITE JOIN ${JSON.stringify(record)}`) === 'OK')
   world.run(3000)
+  return { east, west, world, record }
+}
+
+test('a switch and its dry run look at the disks, the sentinels and the users of the standby', async () => {
+  const { east, west, world, record } = paired()
   const tool = new ToolProcess(world)
   const seeds = record.members.filter(({ kind }) => kind === 'sentinel')
   const run = (dryRun: boolean, force: boolean) =>
@@ -62,12 +68,7 @@ test('a switch and its dry run look at the disks, the sentinels and the users of
 })
 
 test('a loss is accepted at the active site while its standby is still away', async () => {
-  const east = new Site('receipt', 'east').start().found()
-  const west = new Site('receipt', 'west', east).start().found()
-  const { world } = east
-  const { record } = west.servers[1].node.deployment
-  east.until(() => east.ask(east.servers[1], `SITE JOIN ${JSON.stringify(record)}`) === 'OK')
-  world.run(3000)
+  const { east, west, world } = paired()
   for (const site of [east, west]) for (const n of [1, 2, 3]) site.servers[n].losePower()
   for (const n of [1, 2, 3]) east.servers[n].boot()
   world.run(20_000)
