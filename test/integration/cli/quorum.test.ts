@@ -9,6 +9,7 @@ import { ask, at, holdfast, mistake } from './tool.ts'
 const PATIENCE = { timeout: 60_000 }
 const control = await freePorts(4)
 let servers: ServerProcess[]
+let sentinel: ServerProcess
 let target: string
 
 async function status() {
@@ -43,7 +44,7 @@ beforeAll(async () => {
   const follow = (n: number) => startHoldfast({ config: `${config(n)}replicaof 127.0.0.1 ${first.port}\n` })
   servers = [first, ...(await Promise.all([1, 2].map(follow)))]
   await vi.waitUntil(async () => String(await ask(first, 'INFO')).includes('connected_slaves:2'), PATIENCE)
-  const sentinel = await startSentinel({
+  sentinel = await startSentinel({
     config: [
       `sentinel monitor shop 127.0.0.1 ${first.port} 1`,
       'sentinel down-after-milliseconds shop 60000',
@@ -65,6 +66,10 @@ test('the mode is refused beside a replica that cannot keep it, and saved everyw
   expect(await mistake('quorum-writes', 'receipt', target)).toContain(
     `refuses the mode receipt: quorum writes cannot be promised: the replica ${at(foreign)} is Redis, Valkey`,
   )
+  // Until the sentinel has read the replica's own INFO, it takes it for an announced one, which would be missed.
+  const known = async (question: string) => String(await ask(sentinel, `SENTINEL ${question} shop`))
+  await expect.poll(() => known('MASTER'), PATIENCE).toContain('num-slaves,3')
+  await expect.poll(() => known('REPLICAS'), PATIENCE).not.toContain(at(foreign))
   await foreign.kill9()
   await expect.poll(() => ask(servers[0], 'INFO replication'), PATIENCE).toContain('connected_slaves:2')
   expect(await holdfast('quorum-writes', 'receipt', target)).toEqual({

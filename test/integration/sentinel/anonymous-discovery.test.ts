@@ -20,9 +20,9 @@ let servers: ServerProcess[]
 let sentinel: ServerProcess
 let control: number
 
-async function watching(...lines: string[]): Promise<ServerProcess> {
-  const monitor = [`sentinel monitor shop 127.0.0.1 ${servers[0]!.port} 1`, 'sentinel auth-pass shop secret']
-  const config = [...monitor, 'requirepass secret', ...lines].join('\n')
+async function watching(name: string, ...lines: string[]): Promise<ServerProcess> {
+  const monitor = `sentinel monitor ${name} 127.0.0.1 ${servers[0]!.port} 1`
+  const config = [monitor, `sentinel auth-pass ${name} secret`, 'requirepass secret', ...lines].join('\n')
   return startSentinel({ config, port: await freePort() }, 'holdfast')
 }
 
@@ -35,7 +35,7 @@ beforeAll(async () => {
   }
   await untilReply(servers[0]!, 'INFO', /state=online.*state=online/s)
   control = await freePort()
-  sentinel = await watching('anonymous-discovery yes', `control-port ${control}`)
+  sentinel = await watching('shop', 'anonymous-discovery yes', `control-port ${control}`)
   await untilReply(sentinel, 'SENTINEL REPLICAS shop', /,ok,.*,ok,/)
 })
 
@@ -53,10 +53,11 @@ async function incrementWithIoredis(key: string, password = 'secret'): Promise<n
 }
 
 test('it is off by default', async () => {
-  const closed = await watching()
-  for (const request of ['SENTINEL GET-MASTER-ADDR-BY-NAME shop', 'HELLO 3', 'SUBSCRIBE +switch-master'])
+  // Under the same name, the other sentinel would discover this one and keep it as a peer.
+  const closed = await watching('own')
+  for (const request of ['SENTINEL GET-MASTER-ADDR-BY-NAME own', 'HELLO 3', 'SUBSCRIBE +switch-master'])
     await expect(ask(closed, request)).rejects.toThrow('NOAUTH')
-  await ask(closed, LOGIN, 'SENTINEL REMOVE shop')
+  await ask(closed, LOGIN, 'SENTINEL REMOVE own')
 })
 
 test('ioredis, node-redis and redis-py find the primary', async () => {
@@ -107,8 +108,10 @@ test('a tool still logs in, and a subscriber hears of its handover, which is cou
 
 test('it outlasts a rotation of the password, and a user default that is off', async () => {
   const env = { HOLDFAST_PASSWORD: 'secret', HOLDFAST_NEW_PASSWORD: 'fresh' }
-  for (const more of [[], ['--finish']])
-    expect(await launch(['rotate-password', at(sentinel), ...more], { env }).ended).toMatchObject({ code: 0 })
+  for (const more of [[], ['--finish']]) {
+    const { code, err } = await launch(['rotate-password', at(sentinel), ...more], { env }).ended
+    expect(code, err).toBe(0)
+  }
   expect(await incrementWithIoredis('rotated', 'fresh')).toBe(1)
   await ask(sentinel, 'AUTH fresh', 'ACL SETUSER default off -@all resetchannels')
   expect(await incrementWithIoredis('rotated', 'fresh')).toBe(2)
