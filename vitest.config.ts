@@ -68,12 +68,14 @@ const seededComparisons = [
 const abridged = ['test/integration/{clients/job-queues,helm/image}.test.ts']
 const ofReleaseSuite = { HOLDFAST_TEST_SUITE: 'release' }
 
-/** The tests of sockets, which run again with I/O threads, and without io_uring. */
+/** The tests of sockets, which run again with I/O threads, and in Node's event loop. */
 const ofSockets = [
   'test/integration/security/{connections,socket-limits}.test.ts',
   'test/integration/server/{large-replies,live-changes,server-clients}.test.ts',
   'test/differential/protocol.test.ts',
 ]
+/** Node's event loop also has to carry writes through the URL and a failover. */
+const inNodeLoop = [...ofSockets, 'test/integration/proxy/proxy.long.test.ts']
 
 /**
  * Node itself loads all modules but the files of tests, and keeps what it has compiled for the next process.
@@ -187,7 +189,7 @@ export const variants: Record<Suite, Projects> = {
   long: {
     waiting: [
       withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
-      withProcesses('epoll', { include: ofSockets, env: { IO_URING: 'no' } }),
+      withProcesses('node-loop', { include: inNodeLoop, env: { HOLDFAST_EVENT_LOOP: '0' } }),
       withProcesses('proxied', { include: inLongSuite, exclude: withoutQuorum, env: { PROXY: 'quorum' } }),
       withProcesses('proxied-async', {
         include: inLongSuite.filter(file => withoutQuorum.includes(file)),
@@ -198,7 +200,10 @@ export const variants: Record<Suite, Projects> = {
   },
   release: {
     waiting: [
-      withProcesses('threaded-epoll', { include: ofSockets, env: { IO_THREADS: '3', IO_URING: 'no' } }),
+      withProcesses('threaded-node-loop', {
+        include: ofSockets,
+        env: { IO_THREADS: '3', HOLDFAST_EVENT_LOOP: '0' },
+      }),
       withProcesses('further-proxied', {
         include: ['test/differential/**/*.test.ts'],
         exclude: [...inLongSuite, ...withoutQuorum, ...withoutProxy],

@@ -141,7 +141,6 @@ export type NodeContext = ServerContext<Subsystems>
 export interface Serving {
   /** The threads beside the main one. */
   ioThreads(): readonly ThreadFigures[]
-  multiplexing(): 'epoll' | 'io_uring'
 }
 
 /** Writes the configuration back to its file. The result is null, or the system's reason for a failure. */

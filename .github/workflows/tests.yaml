@@ -32,7 +32,7 @@ jobs:
     container:
       # The tests compare with the Redis 7.0 and the clients of Debian 12.
       image: node:24-bookworm
-      # They make namespaces, use io_uring, and wait for orphaned processes to be reaped.
+      # They make namespaces, and wait for orphaned processes to be reaped.
       options: --privileged --init --shm-size=1g
     steps:
       - uses: actions/checkout@v5

@@ -2,9 +2,6 @@
 import { unitLinesFor } from './paths.ts'
 import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
 
-const SERVER_DEVICES = `# Not PrivateDevices=, whose seccomp filter turns off io_uring.
-DevicePolicy=closed`
-
 export function unitOf(
   { program, services }: Plan,
   { kind, port, unit, configFile }: Service,
@@ -50,7 +47,7 @@ Environment=NODE_COMPILE_CACHE=/var/cache/${unit}
 ${writable}${ofPaths.map(line => `${line}\n`).join('')}ProtectSystem=strict
 ProtectHome=yes
 PrivateTmp=yes
-${kind === 'server' ? SERVER_DEVICES : 'PrivateDevices=yes'}
+PrivateDevices=yes
 NoNewPrivileges=yes
 CapabilityBoundingSet=
 UMask=0077

@@ -49,7 +49,6 @@ export function offlinePorts(parts: OfflineParts): NodePorts {
       listeners: () => ({
         isClosed: true,
         ioThreads: () => [],
-        multiplexing: () => 'epoll',
         open: nothing,
         close: nothing,
         drainRelays: nothing,

@@ -5,8 +5,6 @@ import type { ReplyBarrier, Transport } from './transport.ts'
 export interface ConnectionEvents {
   /** `chunk[0, n)` arrived; the bytes are valid only during the call. */
   data(chunk: Uint8Array, n: number): void
-  /** Whether what has arrived gets a reply soon, although it has had none in its own round. */
-  readonly willAnswer?: boolean
   /** Bytes have begun to wait for the peer, which was not known yet when they were sent. */
   stalled?(): void
   /** The peer has closed its side. Unless this returns true, the connection then counts as closed. */

@@ -30,7 +30,6 @@ export interface Needs {
   setup: Setup
   tls: boolean
   ioThreads: number | undefined
-  epoll: boolean
   earlier: Earlier | undefined
   /** With the path of its module. */
   peer: Peer | undefined
@@ -85,8 +84,8 @@ export function buildEarlier(revision: string): Earlier {
 }
 
 /** The subject, then its peers. */
-function candidates({ ioThreads, epoll, earlier, peer }: Needs): Candidate[] {
-  const directives = { ...(ioThreads && { 'io-threads': ioThreads }), ...(epoll && { 'io-uring': 'no' }) }
+function candidates({ ioThreads, earlier, peer }: Needs): Candidate[] {
+  const directives = { ...(ioThreads && { 'io-threads': ioThreads }) }
   const holdfast: Candidate = { name: 'Holdfast', maker: 'holdfast', directives }
   if (earlier) return [holdfast, { ...holdfast, name: earlier.commit, program: earlier.program }]
   if (ioThreads) {

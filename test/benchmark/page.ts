@@ -11,8 +11,6 @@ const pageRows: readonly PageRow[] = [
   ['SET'],
   ['GET, pipeline 16'],
   ['GET'],
-  ['epoll SET'],
-  ['epoll GET'],
   ['SET, pipeline 16', 'bare'],
   ['SET', 'bare'],
   ['MGET 10, pipeline 16'],

@@ -35,8 +35,6 @@ export interface Workload extends Shape {
   busyLoops?: number
   /** Holdfast with this many is compared with Holdfast without. */
   ioThreads?: number
-  /** Holdfast runs without io_uring. */
-  epoll?: boolean
   /** The only peer that has the commands, and the file of the module that it needs for them. */
   peer?: Peer
   /** The row that is like this one, with ten times the keys. */

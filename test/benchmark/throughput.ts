@@ -170,8 +170,8 @@ export async function throughput(options: Comparison): Promise<Result[]> {
     )
     const module = workload.peer?.module && join(options.modules, workload.peer.module)
     const peer = workload.peer && { ...workload.peer, ...(module && { module }) }
-    const { tls = false, epoll = false, ioThreads } = workload
-    const needs = { setup, tls, epoll, ioThreads, earlier, peer }
+    const { tls = false, ioThreads } = workload
+    const needs = { setup, tls, ioThreads, earlier, peer }
     try {
       if (!isDeepStrictEqual(needs, lineup?.needs)) await stop()
       const warmUp = lineup === undefined ? warmUpRounds.first : warmUpRounds.usual

@@ -58,7 +58,6 @@ const drained = (type: Type, name: string): Details => ({
 const list = filled('list', 'mylist', 1000)
 const sorted = filled('zset', 'z')
 const tls: Details = { data, tls: true, weight: 2, bars: { rate: { atLeast: 1 }, cpu: level } }
-const epoll: Details = { data, epoll: true, bars: { cpu: { atMost: 1.05 } } }
 const threaded: Details = { data, ioThreads: 2, bars: { mainThread: { atMost: 0.5 } } }
 const alone: Details = { clients: 1, bars: { p50: level, cpu: level } }
 
@@ -212,8 +211,6 @@ export const workloads: Workload[] = [
   jsonRows,
   sketchRows,
   timeSeriesRows,
-  traffic('epoll SET', set, epoll, [1]),
-  traffic('epoll GET', get, epoll, [1]),
   traffic('TLS SET', set, tls, [16, 1]),
   traffic('TLS GET', get, tls, [16, 1]),
   threads('io-threads SET', set, threaded),

@@ -19,9 +19,6 @@ export const ioThreads: readonly string[] = process.env.IO_THREADS
   ? ['--io-threads', process.env.IO_THREADS]
   : []
 
-/** IO_URING=no starts them without io_uring, as they run in most containers. */
-export const ioUring: readonly string[] = process.env.IO_URING ? ['--io-uring', process.env.IO_URING] : []
-
 /** The file that Node runs. */
 export function program(name: Program, form = chosen): string {
   return form === 'sources' ? join(root, name, 'main.ts') : join(root, 'dist', name, 'main.js')

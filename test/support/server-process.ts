@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fixedSentinel } from './fixed-sentinel.ts'
 import { freePort } from './free-port.ts'
 import { type Oracle, oracleProgram } from './oracles.ts'
-import preparePrograms, { ioThreads, ioUring, node, program } from './programs.ts'
+import preparePrograms, { ioThreads, node, program } from './programs.ts'
 import { type Arg, RawClient } from './raw-client.ts'
 import { type Reply, show } from './reply.ts'
 
@@ -107,7 +107,7 @@ export class ServerProcess {
     if (hasConfig) writeFileSync(this.configPath, options.config ?? '', 'latin1')
     const own = ['--port', String(port), '--bind', '127.0.0.1', '--dir', this.directory]
     if (!sentinel) own.push('--save', '', '--enable-debug-command', 'yes')
-    if (!sentinel && maker === 'holdfast') own.push(...warmUp, ...ioUring)
+    if (!sentinel && maker === 'holdfast') own.push(...warmUp)
     if (!sentinel && maker === 'holdfast' && !options.config?.includes('io-threads')) own.push(...ioThreads)
     if (sentinel && maker !== 'holdfast' && maker !== 'redis') own.push('--sentinel')
     this.isProxy = options.program === program('proxy') || /\/proxy\/main\.js$/.test(options.program ?? '')

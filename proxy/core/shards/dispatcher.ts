@@ -96,10 +96,6 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     )
   }
 
-  get willAnswer(): boolean {
-    return this.legs.inFlight > 0 && this.legs.all().some(({ session }) => session.willAnswer)
-  }
-
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {

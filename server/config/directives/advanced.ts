@@ -290,7 +290,7 @@ export const holdfast = [
     name: 'io-uring',
     kind: oneOf(['auto', 'yes', 'no']),
     default: 'auto',
-    about: 'whether new TCP connections without TLS use io_uring; `auto`: only where it is known to be safe',
+    ignored: 'the event loop is as fast with epoll',
   }),
   directive({
     name: 'warm-up',

@@ -1,7 +1,7 @@
 /** Lowers `maxclients` to what the limit on open files allows, as in Redis. */
 import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import { Descriptors, RING_DESCRIPTORS, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
+import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
 import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
@@ -17,8 +17,7 @@ const TOO_MANY = 'The operating system is not able to handle the specified numbe
  * none is left for clients.
  */
 export function makeClientRoom(store: ConfigStore, log: Log): Descriptors {
-  const optional =
-    STATM + WORKERS * THREAD_DESCRIPTORS + (store.text('io-uring') === 'auto' ? RING_DESCRIPTORS : 0)
+  const optional = STATM + WORKERS * THREAD_DESCRIPTORS
   const descriptors = new Descriptors(planned(store), store.number('control-port') > 0, optional)
   const wanted = store.number('maxclients')
   const room = descriptors.fit(wanted, log)
@@ -48,6 +47,5 @@ function planned(store: ConfigStore): number {
   const log = store.bool('appendonly') ? 1 : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
   const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
-  const rings = store.text('io-uring') === 'yes' ? RING_DESCRIPTORS : 0
-  return listening + unix + control + log + threads + backups + rings + LINK
+  return listening + unix + control + log + threads + backups + LINK
 }

@@ -1,11 +1,7 @@
-/**
- * The server's listening sockets, with what `primary-port`, `io-threads`, `io-uring` and a shutdown need of
- * them.
- */
+/** The server's listening sockets, with what `primary-port`, `io-threads` and a shutdown need of them. */
 
 import { ListeningSockets } from '../../../shared/io/net/listening-sockets.ts'
 import { descriptorOf } from '../../../shared/io/net/socket-handle.ts'
-import { IoUring } from '../../../shared/io/net/uring/io-uring.ts'
 import { Handshakes } from '../../../shared/io/tls/handshakes.ts'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
 import type { ThreadFigures } from '../../engine/stats.ts'
@@ -21,11 +17,9 @@ export class SystemListeners implements Listeners {
   private readonly parts: ConstructorParameters<typeof IoThreads>[0]
   private readonly primaryPort: PrimaryPort
   private readonly sockets: ListeningSockets
-  private readonly uring: IoUring
   private started = false
 
-  /** `isTight`: descriptors are few. */
-  constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null, isTight: boolean) {
+  constructor(tls: Tls, sessions: Sessions, replication: Replication, bus: BusPort | null) {
     const { store, logger } = replication.server
     const { policy } = sessions
     const primaryPort = new PrimaryPort(
@@ -36,21 +30,11 @@ export class SystemListeners implements Listeners {
     this.primaryPort = primaryPort
     const handshakes = new Handshakes(store, logger, tls, policy.limit)
     this.parts = { server: replication.server, sessions, handshakes, tls }
-    const uring = new IoUring({
-      store,
-      log: logger,
-      batch: replication.server.outbox.batch,
-      isTight,
-      accept: connection => sessions.accept(connection, null),
-      inOneTurn: deliver => sessions.inOneTurn(deliver),
-    })
-    this.uring = uring
     this.sockets = new ListeningSockets({
       store,
       log: logger,
       handshakes,
-      divert: (socket, unixPath, secure) =>
-        this.threads?.take(socket, unixPath, secure) || (!secure && unixPath === null && uring.take(socket)),
+      divert: (socket, unixPath, secure) => this.threads?.take(socket, unixPath, secure) ?? false,
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
       bus,
       onListening: (server, port) => {
@@ -63,10 +47,6 @@ export class SystemListeners implements Listeners {
 
   ioThreads(): readonly ThreadFigures[] {
     return this.threads?.figures() ?? []
-  }
-
-  multiplexing(): 'epoll' | 'io_uring' {
-    return this.uring.isUsed ? 'io_uring' : 'epoll'
   }
 
   private async resizeThreads(): Promise<void> {

@@ -12,19 +12,16 @@ import { SystemListeners } from './listeners.ts'
 export class SystemServerNetwork extends SystemNetwork implements ServerNetwork {
   private readonly certificates: Tls
   private listening: SystemListeners | null = null
-  /** Whether descriptors are few. */
-  private readonly isTight: boolean
 
   constructor(store: ConfigStore, tls: Tls, descriptors: Descriptors) {
     super(tls, descriptors)
-    this.isTight = descriptors.tight
     this.certificates = tls
     const names = tlsDirectives.map(({ name }) => name)
     store.onPrepare(names, changed => tls.prepare(changed))
   }
 
   listeners(sessions: Sessions, replication: Replication, bus: BusPort | null): Listeners {
-    this.listening = new SystemListeners(this.certificates, sessions, replication, bus, this.isTight)
+    this.listening = new SystemListeners(this.certificates, sessions, replication, bus)
     return this.listening
   }
 

@@ -23,8 +23,6 @@ const PEERS_MAX = 64
 export const THREAD_DESCRIPTORS = 6
 /** Below this limit, a thread's descriptors are too expensive. */
 const TIGHT = 1024
-/** The descriptors of io_uring. */
-export const RING_DESCRIPTORS = 2
 
 export class Descriptors {
   readonly forPeers: number
@@ -48,7 +46,7 @@ export class Descriptors {
     this.kept = own + this.forPeers
   }
 
-  /** Whether there are so few that optional threads and io_uring should be avoided. */
+  /** Whether there are so few that optional threads should be avoided. */
   get tight(): boolean {
     return this.limit < TIGHT
   }

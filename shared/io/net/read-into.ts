@@ -7,10 +7,10 @@
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net'
 import { handleOf, takeHandle } from './socket-handle.ts'
 
-export const USE_ONREAD: boolean = process.env.HOLDFAST_ONREAD !== '0'
+const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 
 /** Gets `bytes[0, n)`, which are valid only during the call. */
-type Reader = (bytes: Uint8Array, n: number) => void
+export type Reader = (bytes: Uint8Array, n: number) => void
 
 /** The option `onread`, for a socket that is yet to be made. */
 export function onreadOf(buffer: Uint8Array, read: Reader): OnReadOpts {

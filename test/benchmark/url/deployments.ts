@@ -30,18 +30,14 @@ function kill(pidFile: string): void {
 }
 
 /** @param cli the file of the `holdfast` command */
-export function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
-  return startWith([node, cli], flags)
-}
-
-async function startWith([command, ...before]: string[], flags: string[]): Promise<Deployment> {
+export async function startUp(cli: string, ...flags: string[]): Promise<Deployment> {
   const data = mkdtempSync(join(tmpdir(), 'holdfast-bench-up-'))
   const shards = flags.includes('--shards') ? Number(flags[flags.indexOf('--shards') + 1]) : 0
   const nodes = 3 * shards || 6
   const first = await freePorts(nodes + 1)
   const sentinels = shards > 0 ? [] : ['--sentinel-port', first + 3]
   const ports = ['--port', first, ...sentinels, '--proxy-port', first + nodes].map(String)
-  const child = spawn(command!, [...before, 'up', '--data', data, ...ports, ...flags])
+  const child = spawn(node, [cli, 'up', '--data', data, ...ports, ...flags])
   let said = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
   const destroy = () => {
@@ -107,15 +103,6 @@ export async function startValkey(clients?: number, tls?: Certificates): Promise
       await Promise.all([...sentinels, ...replicas, primary].map(each => each.stop()))
     },
   }
-}
-
-/** With so few descriptors, neither servers nor proxy use io_uring. Without `cli` it is Valkey's. */
-export function startWithoutRings(cli?: string): Promise<Deployment> {
-  // Root could raise the limit again.
-  const confined = process.getuid!() === 0 ? ['setpriv', '--bounding-set=-sys_resource'] : []
-  return cli === undefined
-    ? startValkey()
-    : startWith([...confined, 'prlimit', '--nofile=256', node, cli], [])
 }
 
 /** The load speaks no TLS, so its ports are those of a tunnel, whose CPU time does not count. */

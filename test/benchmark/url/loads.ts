@@ -110,12 +110,20 @@ function againstDirect(row: Row): Row {
   }
 }
 
-export const atRest: Row = async deployment => async seconds => {
-  const [start, used] = [performance.now(), cpuMeter(deployment)]
-  await sleep(seconds * 2000)
-  return {
-    ...split('CPU, % of a core', used(), (performance.now() - start) * 10),
-    ...split('memory, MB', byKind(deployment, pssBytes), 1e6),
+/** After a start, V8 compiles and then shrinks each heap. That is over after about so many rounds' time. */
+const SETTLING_ROUNDS = 60
+
+export const atRest: Row = async deployment => {
+  let isSettled = false
+  return async seconds => {
+    if (!isSettled) await sleep(seconds * SETTLING_ROUNDS * 1000)
+    isSettled = true
+    const [start, used] = [performance.now(), cpuMeter(deployment)]
+    await sleep(seconds * 2000)
+    return {
+      ...split('CPU, % of a core', used(), (performance.now() - start) * 10),
+      ...split('memory, MB', byKind(deployment, pssBytes), 1e6),
+    }
   }
 }
 

@@ -3,12 +3,13 @@
  * seconds. So all deployments run at once, and take turns under the load in short rounds.
  */
 import { join } from 'node:path'
+import { hasOracles } from '../../support/oracles.ts'
 import preparePrograms, { program } from '../../support/programs.ts'
 import { buildEarlier } from '../lineup.ts'
 import { markdownTable, median } from '../table.ts'
 import { ratios, ratioText, spreadOf } from '../verdict.ts'
 import { crowds } from './crowds.ts'
-import { type Deployment, startUp, startValkey, startWithoutRings, startWithTls } from './deployments.ts'
+import { type Deployment, startUp, startValkey, startWithTls } from './deployments.ts'
 import { atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
 
 export interface UrlOptions {
@@ -40,7 +41,6 @@ const startPlain = (cli?: string) => (cli === undefined ? startValkey() : startU
 const groups: Group[] = [
   { start: startPlain, rows: { rest: atRest }, isAlone: true },
   { start: startPlain, rows: loads },
-  { start: startWithoutRings, rows: { 'paced-epoll': paced } },
   { start: startWithTls, rows: { 'paced-tls': paced } },
 ]
 
@@ -129,6 +129,7 @@ function table({ rows, rounds }: UrlOptions, ours: Contestant, others: Contestan
 }
 
 export async function atUrl(options: UrlOptions): Promise<{ report: string; failures: string[] }> {
+  if (!hasOracles) throw new Error('Valkey 9.1 is not installed: run .ci/prepare')
   await preparePrograms()
   const ours: Contestant = { name: 'Holdfast', cli: program('cli'), results: {} }
   const others: Contestant[] = [{ name: 'Valkey 9.1', results: {} }]

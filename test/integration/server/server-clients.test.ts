@@ -9,7 +9,7 @@ import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { afterEach, expect, test } from 'vitest'
 import { freePorts } from '../../support/free-port.ts'
-import { ioThreads, ioUring } from '../../support/programs.ts'
+import { ioThreads } from '../../support/programs.ts'
 import { type ServerProcess, spawnBare, stopAll } from '../../support/server-process.ts'
 import { Line } from './line.ts'
 
@@ -18,7 +18,7 @@ const lines: Line[] = []
 
 function launch(...more: string[]): Promise<ServerProcess> {
   const own = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--warm-up', 'no']
-  return spawnBare([...own, ...ioThreads, ...ioUring, ...more]).ready()
+  return spawnBare([...own, ...ioThreads, ...more]).ready()
 }
 
 function open(at: number | string = port): Line {

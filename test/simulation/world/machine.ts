@@ -163,7 +163,6 @@ export class Machine extends Host {
     const listeners = {
       isClosed: false,
       ioThreads: () => [],
-      multiplexing: () => 'epoll' as const,
       open: (done: (failure: string | null) => void) => {
         listeners.isClosed = false
         stop = this.world.network.listen(life, port, connection => sessions.accept(connection, null))

@@ -1,35 +1,19 @@
 /*
- * `io-uring`: what only happens with it. All other tests use it too where the system allows it; the project
- * `epoll` repeats those of sockets without it.
+ * Our own event loop. All other tests with processes use it too; the project `node-loop` repeats those of
+ * sockets without it.
  */
+import { spawnSync } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import { join } from 'node:path'
+import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { Receiver } from '../../../shared/io/net/uring/receiver.ts'
-import { Ring } from '../../../shared/io/net/uring/ring.ts'
-import { Sender } from '../../../shared/io/net/uring/sender.ts'
-import { SystemCalls } from '../../../shared/io/net/uring/system-calls.ts'
-import { UringConnection } from '../../../shared/io/net/uring/uring-connection.ts'
-import { SendBatch } from '../../../shared/net/send-batch.ts'
+import { node } from '../../support/programs.ts'
 import { type Arg, encodeRequest, type RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
 
 const MB = 1024 * 1024
 const PATIENCE_MS = 60_000
-
-/** Why this machine has no io_uring; null if it has. */
-function absence(): string | null {
-  try {
-    new Ring(new SystemCalls(), 1, 1)
-    return null
-  } catch (error) {
-    return (error as Error).message
-  }
-}
 
 const ask = async (client: RawClient, ...argv: Arg[]) => plain(await client.send(...argv))
 const digest = (bytes: Uint8Array | string) =>
@@ -39,16 +23,13 @@ const digest = (bytes: Uint8Array | string) =>
 const info = async (client: RawClient, name: string) =>
   new RegExp(`^${name}:(.*)\r`, 'm').exec((await ask(client, 'INFO')) as string)?.[1]
 
-describe('with io_uring', () => {
-  const absent = absence()
-  if (absent !== null) console.warn(`This machine has no io_uring (${absent}): only the fallback is tested.`)
-  const inRing = (connections: number) => (absent === null ? connections : 0)
+describe('in our event loop', () => {
   const opened: RawClient[] = []
   let server: ServerProcess
   let admin: RawClient
 
   beforeAll(async () => {
-    server = await startHoldfast({ args: ['--io-uring', 'yes', '--io-threads', '1'] })
+    server = await startHoldfast({ args: ['--io-threads', '1'] })
     admin = await server.connect()
   })
 
@@ -66,44 +47,35 @@ describe('with io_uring', () => {
     return client
   }
 
-  /** How many sockets the kernel reads for the ring. */
-  function receives(): number {
-    const directory = `/proc/${server.pid}`
-    return readdirSync(`${directory}/fd`)
-      .filter(fd => {
-        try {
-          return readlinkSync(`${directory}/fd/${fd}`).includes('io_uring')
-        } catch {
-          return false
-        }
-      })
-      .map(fd => readFileSync(`${directory}/fdinfo/${fd}`, 'latin1').match(/^ +op=(27|RECV),/gm)?.length ?? 0)
-      .reduce((sum, count) => sum + count, 0)
+  /** How many descriptors our epoll set has: it is the one that has libuv's, and was made after it. */
+  function watched(): number {
+    const directory = `/proc/${server.pid}/fdinfo`
+    const members = (fd: string) => {
+      try {
+        return [...readFileSync(`${directory}/${fd}`, 'latin1').matchAll(/^tfd: +(\d+)/gm)].map(m => m[1]!)
+      } catch {
+        // It has just been closed.
+        return []
+      }
+    }
+    const sets = readdirSync(directory).filter(fd => members(fd).length > 0)
+    return members(sets.find(fd => members(fd).some(member => sets.includes(member)))!).length - 1
   }
 
-  test('INFO says what is in use, and CONFIG SET applies to new connections', async () => {
-    expect(await info(admin, 'multiplexing_api')).toBe(absent === null ? 'io_uring' : 'epoll')
-    await open()
-    await expect.poll(receives).toBe(inRing(2))
-    await ask(admin, 'CONFIG', 'SET', 'io-uring', 'no')
-    const later = await open()
-    expect(await info(later, 'multiplexing_api')).toBe('epoll')
-    await expect.poll(receives).toBe(inRing(2))
-    await ask(admin, 'CONFIG', 'SET', 'io-uring', 'yes')
-  })
-
-  test('a connection leaves the ring while it sends in bulk, and returns', async () => {
+  // A Node that no longer shows its functions fails here: see shared/io/loop/bare-calls.ts.
+  test('it reads the sockets, with bare calls', async () => {
+    await expect.poll(watched).toBe(1)
     const client = await open()
-    await ask(client, 'SET', 'k', 'x'.repeat(100_000))
-    await expect.poll(receives).toBe(inRing(1))
-    for (let i = 0; i < 64; i++) await client.send('PING')
-    await expect.poll(receives).toBe(inRing(2))
+    expect(watched()).toBe(2)
+    client.close()
+    await expect.poll(watched).toBe(1)
+    expect(server.output).not.toContain('event loop')
   })
 
-  test('a connection that gets no reply leaves the ring, where older kernels would miss its reset', async () => {
+  test('a reset that arrives with a blocking request takes no element', async () => {
     const [waiting, resetting] = [await open(), await open()]
     const popped = ask(waiting, 'BLPOP', 'jobs', 0)
-    await expect.poll(receives).toBe(inRing(2))
+    await expect.poll(() => info(admin, 'blocked_clients')).toBe('1')
     server.pause()
     resetting.write('BLPOP jobs 0\r\n')
     await resetting.flushed()
@@ -115,16 +87,11 @@ describe('with io_uring', () => {
     expect(await ask(admin, 'LRANGE', 'jobs', 0, -1)).toEqual(['b'])
   })
 
-  test('bytes keep their order while the ring and the socket take turns in reading', async () => {
+  test('short and long requests keep their order', async () => {
     const clients = await Promise.all(Array.from({ length: 4 }, open))
     const written = clients.map(async (client, key) => {
       const parts: Buffer[] = []
       for (const size of [4096, 5000, 2 * MB, 4000, 70_000, 8192, 300_000]) {
-        // The long request is sent just as the connection returns to the ring, or a little before or after.
-        for (let i = 0; i < 61 + key; i++) {
-          parts.push(randomBytes(3))
-          await client.send('APPEND', key, parts.at(-1)!)
-        }
         const burst = [5, 7, size, 9].map(n => randomBytes(n))
         parts.push(...burst)
         for (const part of burst) client.write(encodeRequest(['APPEND', key, part]))
@@ -135,7 +102,7 @@ describe('with io_uring', () => {
     await Promise.all(written)
   })
 
-  test('more clients than buffers and completions are served at once, and noticed when they leave', async () => {
+  test('more clients than one round takes are served at once, and noticed when they leave', async () => {
     const clients: RawClient[] = []
     while (clients.length < 1200) clients.push(...(await Promise.all(Array.from({ length: 100 }, open))))
     const [staying, leaving] = [clients.slice(0, 600), clients.slice(600)]
@@ -192,56 +159,95 @@ describe('with io_uring', () => {
   })
 })
 
-describe.runIf(absence() === null)('a connection of the ring', () => {
-  test('while it is paused, it does not hear that the peer has closed its side', async () => {
-    const system = new SystemCalls()
-    const receiver = new Receiver(system, deliver => deliver())
-    const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }).listen(0, '127.0.0.1')
-    await once(listener, 'listening')
-    const peer = connect((listener.address() as AddressInfo).port, '127.0.0.1').end('request')
-    const [[socket]] = await Promise.all([once(listener, 'connection'), once(peer, 'finish')])
-    listener.close()
-    const rings = { receiver, sender: new Sender(system), batch: new SendBatch() }
-    const connection = new UringConnection(socket as Socket, rings)
-    const heard: string[] = []
-    connection.open({
-      data(chunk, n) {
-        heard.push(Buffer.from(chunk.subarray(0, n)).toString())
-        connection.pause(true)
-      },
-      closed: () => heard.push('closed'),
-    })
-    await expect.poll(() => heard).toContain('request')
-    await new Promise(setImmediate)
-    expect(heard).toEqual(['request'])
-    connection.pause(false)
-    await once(peer.resume(), 'close')
-    expect(heard).toEqual(['request', 'closed'])
-  })
+test("without it, the log says so and Node's serves; `io-uring` has no effect", async () => {
+  const server = await startHoldfast({ args: ['--io-uring', 'yes'], env: { HOLDFAST_EVENT_LOOP: '0' } })
+  expect(await info(await server.connect(), 'multiplexing_api')).toBe('epoll')
+  expect(server.output).toContain("Node's event loop serves the connections (HOLDFAST_EVENT_LOOP is 0)")
+  expect(server.output).toMatch(/io-uring.* no effect/)
 })
 
-describe.runIf(process.platform === 'linux')('under a seccomp filter', () => {
-  const start = (FORBID: string, mode: string) =>
-    startHoldfast({
-      args: ['--io-uring', mode, '--io-threads', '1'],
-      env: {
-        FORBID,
-        NODE_OPTIONS: `--import ${join(import.meta.dirname, '../../support/forbid-io-uring.ts')}`,
-      },
-    })
+/** Runs code in a process with the loop, where `connection` is accepted, open, and not yet read. */
+function withConnection(code: string) {
+  const io = new URL('../../../shared/io/', import.meta.url)
+  const program = `
+    import { once } from 'node:events'
+    import { connect, createServer } from 'node:net'
+    import { duplicate } from '${io}libc.ts'
+    import { own } from '${io}loop/own-loop.ts'
+    import { startLoop } from '${io}loop/start-loop.ts'
+    import { Connection } from '${io}net/connection.ts'
+    startLoop({ notice: console.log })
+    const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }).listen(0, '127.0.0.1')
+    await once(listener, 'listening')
+    const peer = connect(listener.address().port, '127.0.0.1').on('error', () => {})
+    const connection = new Connection((await once(listener, 'connection'))[0])
+    const say = console.log
+    const rounds = async () => { for (let i = 0; i < 20; i++) await new Promise(setImmediate) }
+    ${code}`
+  const options = { encoding: 'latin1', timeout: PATIENCE_MS } as const
+  const { status, stderr, stdout } = spawnSync(node, ['--input-type=module', '-e', program], options)
+  return { status, stderr, said: stdout.trim().split('\n') }
+}
 
-  test('by default io_uring is not tried, since the filter may end the process', async () => {
-    const server = await start('kill', 'auto')
-    expect(await info(await server.connect(), 'multiplexing_api')).toBe('epoll')
-    await expect.poll(() => server.output).toMatch(/io_uring is not used \(.*seccomp filter/)
+describe('a connection', () => {
+  test('while it is paused, it does not hear that the peer has closed its side', () => {
+    const { said } = withConnection(`
+      await once(peer.end('request'), 'finish')
+      connection.open({
+        async data(chunk, n) {
+          say(chunk.latin1Slice(0, n))
+          connection.pause(true)
+          await rounds()
+          say('resumed')
+          connection.pause(false)
+        },
+        closed() { say('closed'); process.exit() },
+      })`)
+    expect(said).toEqual(['request', 'resumed', 'closed'])
   })
 
-  test('a refusal is logged once, and the clients are served', async () => {
-    const server = await start('refuse', 'yes')
-    for (let i = 0; i < 3; i++) expect(await info(await server.connect(), 'multiplexing_api')).toBe('epoll')
-    await server.stop()
-    expect(server.output.match(/io_uring is not used .*/g)).toEqual([
-      'io_uring is not used (io_uring_setup: EPERM)',
-    ])
+  test('what it queues for the end of the round runs, and what that queues runs last', () => {
+    const { said } = withConnection(`
+      connection.open({
+        data() {
+          own.loop.soon(() => own.loop.soon(() => { say('nested'); process.exit() }))
+          own.loop.soon(() => say('soon'))
+          Promise.resolve().then(() => say('promise'))
+          process.nextTick(say, 'tick')
+        },
+      })
+      peer.write('request')`)
+    expect(said.toSorted()).toEqual(['nested', 'promise', 'soon', 'tick'])
+    expect(said.at(-1)).toBe('nested')
+  })
+
+  test('a promise that it resolves needs no other event', () => {
+    const { said } = withConnection(`
+      await rounds()
+      await new Promise(data => { connection.open({ data }); peer.write('request') })
+      say('resolved')
+      process.exit()`)
+    expect(said).toEqual(['resolved'])
+  })
+
+  test('once it is closed, a duplicate of its descriptor causes no events', () => {
+    const { said } = withConnection(`
+      const { readdirSync, readFileSync } = await import('node:fs')
+      const info = fd => { try { return readFileSync('/proc/self/fdinfo/' + fd, 'latin1') } catch { return '' } }
+      const isInSet = () => readdirSync('/proc/self/fdinfo').some(fd => RegExp('tfd: +' + connection.fd + ' ').test(info(fd)))
+      connection.open({ closed() {} })
+      duplicate(connection.fd)
+      say(isInSet())
+      connection.socket.destroy()
+      say(isInSet())
+      process.exit()`)
+    expect(said).toEqual(['true', 'false'])
+  })
+
+  test('its exception ends the process', () => {
+    const { status, stderr } = withConnection(`
+      connection.open({ data() { throw new Error('a fault') } })
+      peer.write('request')`)
+    expect([status, stderr.includes('Error: a fault')]).toEqual([1, true])
   })
 })

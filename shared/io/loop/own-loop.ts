@@ -1,0 +1,4 @@
+/** The event loop of this thread, if it has one of ours (`event-loop.ts`). Servers and proxies start one. */
+import type { EventLoop } from './event-loop.ts'
+
+export const own: { loop: EventLoop | null } = { loop: null }
