@@ -37,6 +37,21 @@ export function lzfCompress(
   return size
 }
 
+/** Of each stride of a long string, the sample at its end is tried. */
+const [STRIDE, SAMPLE] = [16 * 1024, 2048]
+
+/**
+ * False if a long string is very unlikely to shrink, as images and compressed data are. LZF is at its slowest
+ * when it finds no match, so this tries only an eighth.
+ */
+export function lzfMayShrink(src: Uint8Array, off: number, len: number): boolean {
+  if (len < 2 * STRIDE) return true
+  encoder ??= new LzfEncoder()
+  for (let end = len; end >= SAMPLE; end -= STRIDE)
+    if (encoder.compress(src, off + end - SAMPLE, SAMPLE, SAMPLE) > 0) return true
+  return false
+}
+
 function corrupt(): never {
   throw new Error('LZF data is corrupt')
 }

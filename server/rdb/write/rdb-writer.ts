@@ -14,7 +14,7 @@
 import { copyBytes } from '../../../shared/bytes/copy.ts'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
 import { parseSafeInteger } from '../../../shared/bytes/integer.ts'
-import { lzfCompress } from '../../../shared/bytes/lzf.ts'
+import { lzfCompress, lzfMayShrink } from '../../../shared/bytes/lzf.ts'
 import { writeLatin1 } from '../../../shared/bytes/text.ts'
 import { viewedBuffer, viewOf } from '../../../shared/bytes/view.ts'
 import { type Dialect, OLDEST_DIALECT } from '../dialect.ts'
@@ -310,6 +310,7 @@ export class RdbWriter {
 
   /** Writes the string compressed; false, and writes nothing, if that saves less than 4 bytes. */
   private compressedString(bytes: Uint8Array, off: number, len: number): boolean {
+    if (!lzfMayShrink(bytes, off, len)) return false
     if (this.packed.length < len) this.packed = viewedBuffer(Math.max(len, 4096))
     const packedLength = lzfCompress(bytes, off, len, this.packed, len - 4)
     if (packedLength === 0) return false

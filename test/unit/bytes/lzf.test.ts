@@ -1,7 +1,8 @@
 // LZF: the bytes that Redis produces, decompression, corrupt data.
+import { hash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { Crc64 } from '../../../shared/bytes/crc64.ts'
-import { lzfCompress, lzfDecompress, lzfMaxExpansion } from '../../../shared/bytes/lzf.ts'
+import { lzfCompress, lzfDecompress, lzfMaxExpansion, lzfMayShrink } from '../../../shared/bytes/lzf.ts'
 
 function compress(bytes: Uint8Array, limit = bytes.length): Uint8Array {
   const target = new Uint8Array(bytes.length + 16).fill(0xee)
@@ -72,4 +73,16 @@ describe('lzf', () => {
   ])('refuses %s', (_, hex, size) => {
     expect(() => decompress(Buffer.from(hex, 'hex'), size)).toThrow('LZF data is corrupt')
   })
+})
+
+test('a long string is compressed unless none of its samples shrinks', () => {
+  const noise = Buffer.concat(Array.from({ length: 2000 }, (_, i) => hash('sha256', `${i}`, 'buffer')))
+  const mayShrink = (...parts: Buffer[]) => {
+    const bytes = Buffer.concat([noise.subarray(0, 7), ...parts])
+    return lzfMayShrink(bytes, 7, bytes.length - 7)
+  }
+  expect(mayShrink(noise)).toBe(false)
+  expect(mayShrink(noise.subarray(0, 32_767))).toBe(true)
+  expect(mayShrink(noise, Buffer.alloc(200))).toBe(true)
+  expect(mayShrink(Buffer.alloc(19_000), noise)).toBe(true)
 })
