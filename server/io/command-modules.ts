@@ -20,6 +20,7 @@ import type * as Similar from '../commands/vector-set/reply-similar.ts'
 import type * as Migrate from '../migration/migrations.ts'
 import type { NodePorts } from '../node/ports.ts'
 import type * as Trunks from '../node/served-trunk.ts'
+import type * as CommandFile from '../persistence/commands/command-file.ts'
 import type * as Posix from '../values/array/posix-expression.ts'
 import type * as Json from '../values/json/code.ts'
 import type * as Checks from '../verify/checks.ts'
@@ -28,6 +29,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   arrays: lazyModule<typeof Arrays>(() => createRequire(import.meta.url)('../commands/array/queries.ts')),
   checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
   cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
+  commandFile: lazyModule<typeof CommandFile>(() =>
+    createRequire(import.meta.url)('../persistence/commands/command-file.ts'),
+  ),
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
   ),

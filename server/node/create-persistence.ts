@@ -55,6 +55,7 @@ export function createPersistence(
   const aof: Aof = new Aof(server, {
     snapshots,
     disk: disks.bases,
+    commandFile: ports.lazyCode.commandFile,
     payloads: disks.payloads,
     manifests: disks.manifests,
     appendDisk: disks.appends,
@@ -65,7 +66,7 @@ export function createPersistence(
     progressed: () => replication.wake(),
     changed,
   })
-  engine.propagation.onGrown.push(() => aof.work())
+  engine.propagation.onGrown.push(isWoken => (isWoken || aof.waiting > 0) && aof.work())
   const persistence: Persistence = new Persistence(server, aof, {
     snapshots,
     disk: disks.saves,

@@ -14,6 +14,7 @@ import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { StorePort } from '../backup/store.ts'
+import type { beginCommandFile } from '../persistence/commands/command-file.ts'
 import type { FileThreads } from '../persistence/files/file-disk.ts'
 import type { FilePieces } from '../persistence/files/file-pieces.ts'
 import type { StreamEvents, WorkerStream } from '../persistence/image-worker.ts'
@@ -40,7 +41,10 @@ export interface NodePorts {
   readonly process: Process
   readonly lua: Omit<ConstructorParameters<typeof Scripting>[2], 'soon'>
   readonly loadRe2: LoadRe2
-  readonly lazyCode: LazyCode & { trunks(): { readonly makeTrunk: typeof makeTrunk } }
+  readonly lazyCode: LazyCode & {
+    commandFile(): { readonly beginCommandFile: typeof beginCommandFile }
+    trunks(): { readonly makeTrunk: typeof makeTrunk }
+  }
   readonly search: SearchPort
   /** Null: the main thread does all work, with the same results. */
   readonly threads: Threads | null

@@ -1,19 +1,11 @@
-/** Writes the beginning and the end of an image file, in either form; see `ImageFile`. */
+/** Writes the beginning and the end of an `ImageFile`; `commands/command-file.ts` has the other form. */
 
-import { requestOf } from '../engine/metadata/format.ts'
 import type { Server } from '../engine/server.ts'
-import { LOGGED_BULK_MAX } from '../log/command-log.ts'
-import { PREFIXES } from '../log/control-records.ts'
-import { sumLine } from '../log/frame.ts'
 import { mayLogEval } from '../log/renamed-commands.ts'
 import type { Dialect } from '../rdb/dialect.ts'
 import type { ImageSink } from '../rdb/write/image.ts'
 import { rdbForm } from '../rdb/write/rdb-image.ts'
 import type { RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
-import { annotation } from './aof/annotations.ts'
-import { offsetLine } from './aof/place-line.ts'
-import { commandForm } from './commands/command-image.ts'
-import { CommandWriter } from './commands/command-writer.ts'
 import type { Disk } from './disk.ts'
 import { warnOfLacking } from './file-dialect.ts'
 import { ImageFile, type OpenImage } from './image-file.ts'
@@ -21,7 +13,7 @@ import { openRdb, rdbOptions, type StreamPlace } from './rdb-start.ts'
 import type { ImageOrder } from './worker-image.ts'
 
 /** Writes the beginning of an image; `finish` of the result writes what follows the entries. */
-type Opening = (sink: ImageSink) => OpenImage
+export type Opening = (sink: ImageSink) => OpenImage
 
 /** An image in RDB; if a worker makes it, the worker writes what follows the entries. */
 export function rdbImage(
@@ -43,7 +35,7 @@ export function rdbImage(
 }
 
 /** The final and the temporary name of a file. */
-interface FileNames {
+export interface FileNames {
   readonly temporary: string
   readonly name: string
 }
@@ -80,18 +72,8 @@ export function beginRdbFile(
   return beginFile(server, disk, names, options, rdbOptions(server, options.dialect), open)
 }
 
-/** Begins a file of the commands that recreate the current data. */
-export function beginCommandFile(
-  server: Server,
-  disk: Disk,
-  names: FileNames,
-  events: FileEvents,
-): ImageFile {
-  return beginFile(server, disk, names, events, null, byWorker => commandImage(server, byWorker))
-}
-
 /** Uses a worker, or slices when there is little data or no second thread. */
-function beginFile(
+export function beginFile(
   server: Server,
   disk: Disk,
   { temporary, name }: FileNames,
@@ -114,54 +96,4 @@ export function orderOf(server: Server, rdb: RdbWriterOptions | null): ImageOrde
   if (keyspace.arena.used < WORKER_MIN || store.number('rdb-key-save-delay') !== 0) return null
   const { now, lfuDecayMinutes } = keyspace.state
   return { rdb, mayUseEval: mayLogEval(store), policy: settings.maxmemoryPolicy, now, lfuDecayMinutes }
-}
-
-/**
- * The longest payload that fits a request of the log. Only longer ones are written in chunks, which Redis
- * cannot load.
- */
-const RESTORE_MAX = LOGGED_BULK_MAX - 2 ** 20
-
-/** An image in commands, beginning with the time of the rewrite if timestamps are enabled. */
-function commandImage(server: Server, byWorker: boolean): Opening {
-  return sink => {
-    const { now } = server.keyspace.state
-    const writer = new CommandWriter(sink, mayLogEval(server.store), {
-      above: RESTORE_MAX,
-      id: `base-${now}`,
-    })
-    const { replicated, end } = server.replicationLog
-    if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
-    for (const entry of server.metadata.all()) {
-      const request = requestOf({ does: 'SET', ...entry })
-      writer.request(2, 'PING')
-      writer.bytes(request.buf, request.off[1]!, request.len[1]!)
-    }
-    const sessions = server.sessionTable.snapshot()
-    if (sessions !== null) {
-      const record = Buffer.from(PREFIXES.proxy + sessions, 'latin1')
-      writer.request(2, 'PING')
-      writer.bytes(record, 0, record.length)
-    }
-    for (const code of server.scripts.functions().codes()) {
-      writer.request(3, 'FUNCTION')
-      writer.text('LOAD')
-      writer.bytes(code, 0, code.length)
-    }
-    return {
-      form: commandForm(writer),
-      get bytesWritten() {
-        return writer.bytesWritten
-      },
-      finish(sumSoFar) {
-        if (replicated) writer.raw(offsetLine(end), 0, offsetLine(end).length)
-        writer.flush()
-        // A worker adds the checksum itself.
-        if (byWorker || writer.bytesWritten === 0) return
-        const line = sumLine(sumSoFar())
-        writer.raw(line, 0, line.length)
-        writer.flush()
-      },
-    }
-  }
 }

@@ -12,10 +12,11 @@
  */
 import type { Server } from '../../engine/server.ts'
 import { SLICE_US } from '../../engine/slices.ts'
+import type { beginCommandFile } from '../commands/command-file.ts'
 import type { Disk } from '../disk.ts'
 import { ImageCopy } from '../image-copy.ts'
 import type { WrittenImage } from '../image-file.ts'
-import { beginCommandFile, beginRdbFile } from '../open-image.ts'
+import { beginRdbFile } from '../open-image.ts'
 import type { AofFiles } from './aof-files.ts'
 import type { AppendDisk, AppendFile } from './append-disk.ts'
 import { type AofPart, type Manifest, withBase, withIncremental } from './manifest.ts'
@@ -33,6 +34,7 @@ export type RewriteKind = 'usual' | 'initial' | 'start' | 'alone' | 'moved'
 export interface RewriteParts {
   readonly server: Server
   readonly disk: Disk
+  commandFile(): { readonly beginCommandFile: typeof beginCommandFile }
   readonly appendDisk: AppendDisk
   readonly files: AofFiles
   /** Whether the data is complete and it is our turn to walk it. */
@@ -198,7 +200,7 @@ export class AofRewrite {
     const events = { wake, ended, served: this.kind !== 'start' }
     return this.preamble
       ? beginRdbFile(server, disk, this.cut('rdb'), { place: null, aofBase: true, ...events })
-      : beginCommandFile(server, disk, this.cut('aof'), events)
+      : this.parts.commandFile().beginCommandFile(server, disk, this.cut('aof'), events)
   }
 
   /** From now on what is logged goes into the new file. Returns the names for a base of the current data. */
