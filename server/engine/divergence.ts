@@ -1,7 +1,7 @@
 /**
  * What follows when a command from our primary, or from the append only file, fails here. It succeeded where
  * it came from, so a replica's data then differs from its primary's. Redis logs that and goes on
- * acknowledging. Here the replica has *diverged*: it drops its link before that command, cannot be promoted,
+ * acknowledging. Here the replica has *diverged*: it drops its link at that command, cannot be promoted,
  * and stays so, also across restarts, until a full sync has replaced its data.
  *
  * Two kinds of failure are no divergence, because the operator has asked for them: those that the local

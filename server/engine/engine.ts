@@ -109,6 +109,12 @@ export class Engine<Parts extends object = object> {
     this.commandsBefore = this.server.stats.commands
   }
 
+  /** Whether the next bytes of a client would begin a request that runs at once. */
+  isBetweenRequests(client: Client): boolean {
+    const isFree = (client.state & (STOP | clientState.multi)) === 0 && this.server.busy === null
+    return isFree && client.parser.heldBytes() === 0
+  }
+
   /** Parses `chunk[0, n)` from a client and runs every complete request. */
   receive(client: Client, chunk: Uint8Array, n: number): void {
     const server = this.server

@@ -66,14 +66,27 @@ export function crc32(bytes: Uint8Array, before = 0): number {
   return sum
 }
 
-const TABLE = Int32Array.from({ length: 256 }, (_, byte) => ~native(Uint8Array.of(byte), 0xffffffff))
+const BYTE = Int32Array.from({ length: 256 }, (_, byte) => ~native(Uint8Array.of(byte), 0xffffffff))
+/** Four tables: the sums of a byte that is followed by none, one, two and three zeros. */
+const TABLE = new Int32Array(1024)
+TABLE.set(BYTE)
+for (let at = 256; at < TABLE.length; at++)
+  TABLE[at] = BYTE[TABLE[at - 256]! & 255]! ^ (TABLE[at - 256]! >>> 8)
 /** For fewer bytes a loop is faster than a view and a call. */
-const LOOPED_MAX = 64
+const LOOPED_MAX = 384
 
 /** The same for `bytes[from, to)`. */
 export function crc32Within(bytes: Uint8Array, from: number, to: number, before: number): number {
   if (to - from > LOOPED_MAX) return crc32(bytes.subarray(from, to), before)
   let sum = ~before
-  for (let at = from; at < to; at++) sum = TABLE[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8)
+  let at = from
+  for (; at + 4 <= to; at += 4) {
+    sum =
+      TABLE[768 + ((sum ^ bytes[at]!) & 255)]! ^
+      TABLE[512 + (((sum >>> 8) ^ bytes[at + 1]!) & 255)]! ^
+      TABLE[256 + (((sum >>> 16) ^ bytes[at + 2]!) & 255)]! ^
+      TABLE[(sum >>> 24) ^ bytes[at + 3]!]!
+  }
+  for (; at < to; at++) sum = TABLE[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8)
   return ~sum >>> 0
 }

@@ -20,7 +20,8 @@ export class HistoryChecker {
 
   /** `thorough` also compares all other keys, which takes longer. */
   look(server: Machine, thorough: boolean): void {
-    const place = server.isReady ? server.node.replication.place() : null
+    // Between turns, the log of a replica may be ahead of its data (server/replication/late-apply.ts).
+    const place = server.isReady && server.node.turns.owed === null ? server.node.replication.place() : null
     if (place === null) return
     const known = this.furthest.get(place.id)
     const { host, node } = server
