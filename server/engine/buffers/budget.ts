@@ -147,6 +147,9 @@ export class Budget {
     const { commit, file } = this.server.confirmation
     const { end } = this.server.replicationLog
     const confirmed = Math.min(file.progress?.written ?? end, commit.offset < 0 ? end : commit.offset)
-    return this.throttledBytes + end - confirmed > this.server.buffers.budget / 2
+    const isBehind = this.throttledBytes + end - confirmed > this.server.buffers.budget / 2
+    // An ACK begins no turn by itself.
+    if (isBehind) commit.watch()
+    return isBehind
   }
 }

@@ -175,6 +175,7 @@ function withConnection(code: string) {
     import { duplicate } from '${io}libc.ts'
     import { own } from '${io}loop/own-loop.ts'
     import { startLoop } from '${io}loop/start-loop.ts'
+    import { Dialled } from '${io}net/dialled.ts'
     import { Connection } from '${io}net/connection.ts'
     startLoop({ notice: console.log })
     const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }).listen(0, '127.0.0.1')
@@ -219,6 +220,23 @@ describe('a connection', () => {
       peer.write('request')`)
     expect(said.toSorted()).toEqual(['nested', 'promise', 'soon', 'tick'])
     expect(said.at(-1)).toBe('nested')
+  })
+
+  test('one that is resumed while it connects obeys a later pause', () => {
+    const { said } = withConnection(`
+      const events = { data() { say('read'); process.exit() } }
+      const opened = new Promise(resolve => (events.opened = resolve))
+      const dialled = new Dialled({ host: '127.0.0.1', port: listener.address().port }, null, events)
+      dialled.pause(true)
+      dialled.pause(false)
+      const [[other]] = await Promise.all([once(listener, 'connection'), opened])
+      await rounds()
+      dialled.pause(true)
+      await new Promise(written => other.write('request', written))
+      await rounds()
+      say('resumed')
+      dialled.pause(false)`)
+    expect(said).toEqual(['resumed', 'read'])
   })
 
   test('a promise that it resolves needs no other event', () => {

@@ -62,6 +62,16 @@ export const rules: Rule[] = [
     'this.late !== null &&',
     'false &&',
   ]),
+  rule('does not keep the confirmed writes after it from being applied', /lacks a write that the file has/, [
+    'server/replication/stream-applier.ts',
+    '!isLogged && server.divergence',
+    'server.divergence',
+  ]),
+  rule('lets a large request in when an ACK has made room for it', /waits for the next turn/, [
+    'server/engine/buffers/budget.ts',
+    'if (isBehind) commit.watch()',
+    '',
+  ]),
   rule('stays out of the file of one that would panic at it', /every start would panic/, [
     LATE,
     "&& !divergence.panics('primary') && !divergence.panics('file')",

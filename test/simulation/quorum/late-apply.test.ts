@@ -158,6 +158,14 @@ describe('a write that fails at a member', () => {
     expect(it.ask(member, 'REPLICAOF NO ONE')).toMatch(/^-ERR This replica could not apply/)
   })
 
+  test('does not keep the confirmed writes after it from being applied', () => {
+    const { member, writer } = differing()
+    expect([writer.ask('INCR n'), writer.ask('SET k v')]).toEqual([':1', '+OK'])
+    expect(has(member, 'k')).toBe(false)
+    member.node.turns.during(() => {})
+    expect(has(member, 'k'), 'the data lacks a write that the file has').toBe(true)
+  })
+
   test('stays out of the file of one that would panic at it', () => {
     const { it, member, writer } = differing('propagation-error-behavior panic')
     const before = endOf(member)
@@ -186,6 +194,31 @@ describe('the leader', () => {
     writer.send('SET k w')
     it.world.run(20)
     expect(writer.replies, 'a write is confirmed without a member').toEqual([])
+  })
+
+  test('lets a large request in when an ACK has made room for it', () => {
+    const { it, primary, member, writer } = pair('client-buffer-budget 1mb')
+    const { budget } = primary.node.server.buffers
+    const { commit } = primary.node.server.confirmation
+    const large = it.connect(primary)
+    const { link } = member.node.replication
+    const { acknowledge } = link
+    // The offsets keep their number of digits from here on.
+    writer.ask(`SET k ${'x'.repeat(1_000_000)}`)
+    writer.ask('SET k v')
+    link.acknowledge = () => {}
+    primary.node.replication.primary.peers.values().next().value!.window.limit = () =>
+      Number.POSITIVE_INFINITY
+    writer.send(`SET k ${'x'.repeat(0.6 * budget)}`)
+    it.world.runUntil(() => endOf(member) > commit.offset + budget / 2)
+    large.send(`SET other ${'x'.repeat(0.3 * budget)}`)
+    it.world.run(2)
+    const before = endOf(primary)
+    link.acknowledge = acknowledge
+    link.acknowledge()
+    it.world.run(2)
+    expect(writer.replies).toEqual(['+OK'])
+    expect(endOf(primary), 'the request waits for the next turn').toBeGreaterThan(before)
   })
 
   test('takes no ACK from within another request', () => {
