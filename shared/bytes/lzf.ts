@@ -37,19 +37,20 @@ export function lzfCompress(
   return size
 }
 
-/** Of each stride of a long string, the sample at its end is tried. */
-const [STRIDE, SAMPLE] = [16 * 1024, 2048]
+const SAMPLED_MIN = 32 * 1024
+/** The first sample is longer than LZF looks back, so it finds repeated blocks. A stride has a short one. */
+const [FIRST_SAMPLE, SAMPLE, STRIDE] = [9 * 1024, 512, 8 * 1024]
 
 /**
  * False if a long string is very unlikely to shrink, as images and compressed data are. LZF is at its slowest
- * when it finds no match, so this tries only an eighth.
+ * when it finds no match, so this tries only samples.
  */
 export function lzfMayShrink(src: Uint8Array, off: number, len: number): boolean {
-  if (len < 2 * STRIDE) return true
+  if (len < SAMPLED_MIN) return true
   encoder ??= new LzfEncoder()
-  for (let end = len; end >= SAMPLE; end -= STRIDE)
+  for (let end = len; end > FIRST_SAMPLE; end -= STRIDE)
     if (encoder.compress(src, off + end - SAMPLE, SAMPLE, SAMPLE) > 0) return true
-  return false
+  return encoder.compress(src, off, FIRST_SAMPLE, FIRST_SAMPLE) > 0
 }
 
 function corrupt(): never {

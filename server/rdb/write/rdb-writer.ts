@@ -5,7 +5,8 @@
  * bytes, strings above 20 bytes are LZF-compressed if that saves space.
  *
  * Departs from Redis: strings longer than `lzfMaxLength` are not compressed, because compression runs between
- * other clients' requests. Raise the limit where that does not matter.
+ * other clients' requests. Raise the limit where that does not matter. Nor are long strings of which no
+ * sample shrinks.
  *
  * Ownership: a chunk belongs to the writer, and the sink may use it only during the call. Chunks are the
  * writer's own buffer or, for long strings, parts of the caller's bytes: strings are never collected in

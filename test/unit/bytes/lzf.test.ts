@@ -75,7 +75,7 @@ describe('lzf', () => {
   })
 })
 
-test('a long string is compressed unless none of its samples shrinks', () => {
+it('a long string is compressed unless none of its samples shrinks', () => {
   const noise = Buffer.concat(Array.from({ length: 2000 }, (_, i) => hash('sha256', `${i}`, 'buffer')))
   const mayShrink = (...parts: Buffer[]) => {
     const bytes = Buffer.concat([noise.subarray(0, 7), ...parts])
@@ -84,5 +84,6 @@ test('a long string is compressed unless none of its samples shrinks', () => {
   expect(mayShrink(noise)).toBe(false)
   expect(mayShrink(noise.subarray(0, 32_767))).toBe(true)
   expect(mayShrink(noise, Buffer.alloc(200))).toBe(true)
-  expect(mayShrink(Buffer.alloc(19_000), noise)).toBe(true)
+  expect(mayShrink(noise.subarray(0, 20_000), Buffer.alloc(9000), noise.subarray(20_000))).toBe(true)
+  expect(mayShrink(Buffer.alloc(64_000, noise.subarray(0, 8000)))).toBe(true)
 })
