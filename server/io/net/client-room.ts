@@ -6,6 +6,8 @@ import type { Log } from '../../../shared/ports/log.ts'
 
 /** Descriptor of the link to the primary. */
 const LINK = 1
+/** The append only file, its checksum file and its lock. */
+const AOF = 3
 /** The file that tells the resident size. */
 const STATM = 1
 /** Worker threads that stay. */
@@ -44,7 +46,7 @@ function planned(store: ConfigStore): number {
   const listening = (ports.length + bus) * store.list('bind').length
   const unix = store.path('unixsocket') === '' ? 0 : 1
   const control = store.number('control-port') > 0 ? store.list('control-bind').length : 0
-  const log = store.bool('appendonly') ? 1 : 0
+  const log = store.bool('appendonly') ? AOF : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
   const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
   return listening + unix + control + log + threads + backups + LINK

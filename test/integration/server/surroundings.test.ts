@@ -46,14 +46,14 @@ describe('with few descriptors', () => {
     const server = await startHoldfast({ openFiles: 80, args })
     await expect
       .poll(() => server.output)
-      .toContain('You requested maxclients of 10000 requiring at least 10044 max file descriptors.')
+      .toContain('You requested maxclients of 10000 requiring at least 10045 max file descriptors.')
     await expect
       .poll(() => server.output)
       .toContain(
-        'Current maximum open files is 80. maxclients has been reduced to 36 to compensate for low ulimit.',
+        'Current maximum open files is 80. maxclients has been reduced to 35 to compensate for low ulimit.',
       )
     const { clients, refusal } = await fill(server)
-    expect([clients.length, refusal]).toEqual([36, 'ERR max number of clients reached'])
+    expect([clients.length, refusal]).toEqual([35, 'ERR max number of clients reached'])
     const ask = async (...words: string[]) => String(plain(await clients[0]!.send(...words)))
     const info = async (name: string) => new RegExp(`^${name}:(.*)\r$`, 'm').exec(await ask('INFO'))?.[1]
     expect(await info('rejected_connections')).toBe('1')
@@ -77,11 +77,11 @@ describe('with few descriptors', () => {
       expect([command, await info(ok)]).toEqual([command, 'ok'])
     }
     expect(await ask('SET', 'a', 'c')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '37')).toContain(
-      'The operating system is not able to handle the specified number of clients, try with 36',
+    expect(await ask('CONFIG', 'SET', 'maxclients', '36')).toContain(
+      'The operating system is not able to handle the specified number of clients, try with 35',
     )
     expect(await ask('CONFIG', 'SET', 'maxclients', '10')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '36')).toBe('OK')
+    expect(await ask('CONFIG', 'SET', 'maxclients', '35')).toBe('OK')
     for (const client of clients) client.close()
   })
 
