@@ -29,6 +29,8 @@ export class Losses {
 
   /** Looks at the data of a process, which is about to end or may drop it. */
   note(server: Machine): void {
+    // A replica also has the writes that it has confirmed from its file, and not yet applied.
+    if (server.node.turns.owed !== null) server.node.turns.begin()
     this.lastHeld.set(server.disk, this.heldBy(server))
   }
 

@@ -6,7 +6,7 @@ keepFinds([
     'keys that an accepted loss brings back to the source of a migration are not left there',
     'I have keys for 1 slots of other nodes',
     {
-      seed: 106,
+      seed: 131,
       setup: {
         shards: 3,
         servers: 9,
