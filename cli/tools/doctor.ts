@@ -7,15 +7,19 @@ import {
   type Diagnosis,
   diagnose,
   reportedBy,
+  type Symptom,
   withEffects,
   worstFirst,
 } from '../../shared/health/diagnosis.ts'
 import { tablesOf } from '../../shared/health/diagnosis-tables.ts'
+import { addressOfProxy } from '../../shared/health/shard-proxies.ts'
 import { oncePerHost, type Problem, problem } from '../../shared/health/verdict.ts'
 import type { Answer } from '../../shared/io/net/conversation.ts'
+import type { HeardProxy } from '../../shared/replication/briefing.ts'
 import { Connections } from '../deployment/connections.ts'
 import { judge } from '../deployment/judge.ts'
 import { serversOf } from '../deployment/model.ts'
+import { proxiesAt } from '../deployment/shard-proxies.ts'
 import { survey } from '../deployment/survey.ts'
 import { spelled } from '../hints.ts'
 import { wallMs } from '../io/ports.ts'
@@ -35,6 +39,8 @@ interface DoctorFlags extends TargetFlags {
 
 /** More than other tools wait, because the servers are expected to be slow. */
 const TIMEOUT_S = 10
+/** A proxy's order is worth a note when so many requests have waited for it. */
+const ORDER_WAITS = { least: 100, share: 0.01 }
 
 export async function doctor(argument: string | undefined, flags: DoctorFlags): Promise<number> {
   const target = readTarget(argument, { ...flags, timeout: flags.timeout ?? TIMEOUT_S }, 'sentinel')
@@ -67,7 +73,21 @@ async function diagnosisOf(connections: Connections, scanMs: number): Promise<[D
     const facts = `The deployment as a whole could not be judged. ${judged.message}`
     problems.push(problem('unreachable', null, facts, { isMinor: true }))
   }
-  return [diagnose(examined, wallMs(), problems), problems]
+  const diagnosis = diagnose(examined, wallMs(), problems)
+  const proxies = deployment.isCluster ? await proxiesAt(connections, deployment.nodes) : []
+  return [{ ...diagnosis, findings: [...diagnosis.findings, ...proxies.flatMap(ofOrder)] }, problems]
+}
+
+function ofOrder(proxy: HeardProxy): Symptom[] {
+  const { isWatching, orderWaits = 0, requests = 0 } = proxy
+  if (!isWatching || orderWaits < Math.max(ORDER_WAITS.least, ORDER_WAITS.share * requests)) return []
+  const facts =
+    `At the proxy ${addressOfProxy(proxy)}, ${orderWaits} of ${count(requests, 'request')} have waited ` +
+    'for an earlier one to another shard.'
+  const remedy =
+    "Give the proxy 'pipeline-order release', unless a plain value must follow an earlier write of its " +
+    'pipeline.'
+  return [{ severity: 'note', code: 'order-waits', facts, remedy }]
 }
 
 async function open(address: Address, target: Target): Promise<Channel> {

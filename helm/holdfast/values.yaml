@@ -282,7 +282,7 @@ proxy:
   maxclients: 0
   # -- In a cluster: whether `MSET` and transactions without `WATCH` may [span shards](../../docs/shards.md#directives), and so are not atomic. `auto`: true with `cache`.
   crossShardWrites: auto
-  # -- In a cluster: `connection` keeps the order of a connection's writes; `slot` keeps it only within a slot, and is faster for pipelines.
+  # -- In a cluster: [the order of a pipeline](../../docs/shards.md#the-order-of-a-pipeline). `release` suits nearly all applications, and is much faster than `connection`; `slot` keeps the order only within a slot.
   pipelineOrder: connection
   # -- How long requests wait for a primary, seconds.
   holdSeconds: 30

@@ -44,7 +44,11 @@ const directives: readonly Directive[] = [
   directive({ name: 'sentinels', kind: addresses, default: '' }),
   directive({ name: 'shards', kind: addresses, default: '' }),
   directive({ name: 'cross-shard-writes', kind: bool(), default: 'no' }),
-  directive({ name: 'pipeline-order', kind: oneOf(['connection', 'slot']), default: 'connection' }),
+  directive({
+    name: 'pipeline-order',
+    kind: oneOf(['connection', 'release', 'slot']),
+    default: 'connection',
+  }),
   ...TEXTS.map(name => directive({ name, kind: text(), default: '' })),
   ...SECRETS.map(name => directive({ name, kind: text(), default: '', flags: ['sensitive'] })),
   directive({ name: 'hold-timeout', kind: integer(1), default: '30000' }),

@@ -59,6 +59,7 @@ function metricsOf({ backend, stats }: ProxyNode): string {
     ['recovered_replies_total', 'Replies that were taken from the log.', stats.recoveredReplies],
     ['resent_requests_total', 'Requests that were sent again.', stats.resentRequests],
     ['redirects_total', 'Times that a shard has sent requests back to be routed anew.', stats.redirects],
+    ['order_waits_total', 'Requests that only pipeline-order connection has delayed.', stats.orderWaits],
     ['closed_total', 'Closed connections.', stats.closed],
   ]
   return [

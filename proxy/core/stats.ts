@@ -21,6 +21,7 @@ export class Stats {
   recoveredReplies = 0
   resentRequests = 0
   redirects = 0
+  orderWaits = 0
   readonly closed: Record<CloseReason, number> = {
     client: 0,
     server: 0,

@@ -57,6 +57,9 @@ const shardProxy = record({
   /** It has `logins-from`. */
   borrowsLogin: flag,
   isDrained: flag,
+  /** Since its start: all requests, and those that have waited only for `pipeline-order connection`. */
+  requests: optional(count),
+  orderWaits: optional(count),
 })
 export interface ShardProxy extends Infer<typeof shardProxy> {}
 

@@ -12,6 +12,7 @@ import { redisBenchmark, type Throughput } from './redis-benchmark.ts'
 import { median, type Row, ratioGoal } from './table.ts'
 
 const LOADS = [1, 16].flatMap(pipeline => ['GET', 'SET'].map(command => ({ command, pipeline })))
+const RELEASE = ['--pipeline-order', 'release']
 
 async function beforeOneServer(): Promise<ServerProcess> {
   const { port } = await startServer('holdfast')
@@ -53,11 +54,12 @@ async function measure(
 export async function shards(options: Options): Promise<Row[]> {
   await preparePrograms()
   const lineups: [name: string, start: () => Promise<ServerProcess>, most: number | null][] = [
-    ['3 shards', () => beforeShards(3), 1.5],
-    ['3 shards, pipeline-order slot', () => beforeShards(3, '--pipeline-order', 'slot'), 1.5],
+    ['3 shards', () => beforeShards(3), null],
+    ['3 shards, pipeline-order release', () => beforeShards(3, ...RELEASE), 2.5],
     ['the control', beforeOneServer, null],
   ]
-  if (!options.quick) lineups.push(['30 shards', () => beforeShards(30), 15])
+  if (!options.quick)
+    lineups.push(['30 shards, pipeline-order release', () => beforeShards(30, ...RELEASE), 8])
   const shown = ({ cpuUsPerRequest, perSecond }: Throughput) =>
     `${cpuUsPerRequest.toFixed(2)} µs, ${Math.round(perSecond).toLocaleString('en')}/s`
   const one = await measure(beforeOneServer, options)

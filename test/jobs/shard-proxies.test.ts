@@ -126,3 +126,16 @@ test('a shard that is removed waits for a proxy that has lost it with a write in
   await checkWriters(scene, 'writers')
   await checkData(scene)
 })
+
+test('doctor says when many requests wait for the order of their connection', async () => {
+  const { bed, scene, proxies, tool } = await start()
+  expect(await tool('doctor URL')).not.toContain('pipeline-order')
+  const client = scene.connect(proxies[0])
+  const writes = Array.from({ length: 300 }, (_, n) => ['SET', `order:${n}`, '1'])
+  await client.ask([['AUTH', scene.password], ...writes])
+  await bed.sleep(1500)
+  expect(await tool('doctor URL')).toMatch(
+    /note: At the proxy \S+ \d+ of \d+ requests have waited .*\n +remedy: .*pipeline-order release/,
+  )
+  client.close()
+})

@@ -14,11 +14,22 @@ export function isErrorReply(reply: Uint8Array): boolean {
   return reply[0] === ERROR
 }
 
+/** The requests that go before a call and belong to it; see `whole-transaction.ts`. */
+export interface Prelude {
+  /** Their replies, followed by the first piece of the call's own. */
+  repliesWith(piece: Uint8Array): Uint8Array
+}
+
 export class Call {
   /** A slot number, `ANY_SLOT` or `THIS_SHARD`. */
   slot: number
   /** While this call is in flight, its client has no call in flight at another shard. */
   isOrdered = true
+  /** It waits for the calls at other shards, but later ones need not wait for it. */
+  isRelease = false
+  prelude: Prelude | null = null
+  /** The call to whose prelude it belongs. */
+  leadsTo: Call | null = null
   /** Its reply goes to the client unchanged. Otherwise it is for the proxy itself, usually for a task. */
   isForwarded = false
   isAnswered = false

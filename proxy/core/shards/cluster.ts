@@ -31,7 +31,7 @@ export class Cluster implements Backend, Shards {
   readonly sessions: Set<Dispatcher> = new Set()
   readonly lacksTrunks = false
   readonly spansShards: boolean
-  readonly ordersConnection: boolean
+  readonly order: Shards['order']
   view: ClusterView | null = null
   connected = 0
   private readonly seeds: readonly Address[]
@@ -52,7 +52,7 @@ export class Cluster implements Backend, Shards {
     this.gatherLimiter = new GatherLimiter(host.budget)
     this.seeds = addressesOf(store, 'shards')
     this.spansShards = store.bool('cross-shard-writes')
-    this.ordersConnection = store.text('pipeline-order') === 'connection'
+    this.order = store.text('pipeline-order') as Shards['order']
     this.membership = membership
     this.lastId = Number.parseInt(host.ports.random.hex(11), 16)
     this.poller = new NodePoller(host.ports, {
@@ -65,6 +65,8 @@ export class Cluster implements Backend, Shards {
           url: membership.url(laddr),
           state: host.report(),
           isDrained: this.isDrained,
+          requests: host.stats.requests,
+          orderWaits: host.stats.orderWaits,
           borrowsLogin: store.text('logins-from') !== '',
         } satisfies ShardProxy),
       objection: ({ deployment }) =>

@@ -182,7 +182,11 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
 
   replied(call: Call, buf: Uint8Array, from: number, to: number): void {
     if (call.isAnswered) this.legs.completed(call)
-    if (call.isForwarded) this.output.add(call, buf, from, to)
+    if (call.prelude !== null) {
+      const replies = call.prelude.repliesWith(buf.subarray(from, to))
+      call.prelude = null
+      this.output.add(call, replies, 0, replies.length)
+    } else if (call.isForwarded) this.output.add(call, buf, from, to)
     else this.output.gather(call, buf, from, to)
     if (!call.isAnswered) return
     call.onAnswer?.()
@@ -220,7 +224,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
 
   /** A leg hands back calls that have not run. The redirect, if there is one, is about the first of them. */
   withdrawn(calls: readonly Call[], redirect: string): void {
-    const [first] = calls
+    const first = calls[0]?.leadsTo ?? calls[0]
     const [kind, slot, shardId] = redirect.split(' ')
     for (const call of calls) this.legs.completed(call)
     if (first !== undefined && first.slot !== THIS_SHARD && (kind === 'MOVED' || kind === 'ASK')) {

@@ -14,8 +14,10 @@ const REUSED_BYTES = 1024
 
 export class Input {
   readonly parser: RequestParser = new RequestParser()
-  /** The bytes after the last request are a protocol error. */
-  isBad = false
+  private hasMetError = false
+  /** Requests that were taken and put back, the next one last, and their size. */
+  private readonly returned: Args[] = []
+  private returnedBytes = 0
   /** What has arrived while earlier requests waited. */
   private readonly backlog = new ByteQueue()
   private first: Args | null = null
@@ -24,7 +26,12 @@ export class Input {
   private needsBytes = true
 
   get bytes(): number {
-    return this.parser.heldBytes() + this.backlog.length + (this.first?.extent() ?? 0)
+    return this.parser.heldBytes() + this.backlog.length + this.returnedBytes + (this.first?.extent() ?? 0)
+  }
+
+  /** The bytes after the last request are a protocol error. */
+  get isBad(): boolean {
+    return this.hasMetError && this.first === null && this.returned.length === 0
   }
 
   /**
@@ -36,6 +43,10 @@ export class Input {
 
   /** Whether there may be another complete request. */
   get hasMore(): boolean {
+    return this.hasUnparsed || this.first !== null || this.returned.length > 0
+  }
+
+  private get hasUnparsed(): boolean {
     return !this.needsBytes || this.backlog.length > 0
   }
 
@@ -49,7 +60,11 @@ export class Input {
   /** The next request, which is valid until `drop` or `retain`. */
   peek(): Args | null {
     const { backlog, parser } = this
-    while (this.first === null && !this.isBad && this.hasMore) {
+    if (this.first === null && this.returned.length > 0) {
+      this.first = this.returned.pop()!
+      this.returnedBytes -= this.first.extent()
+    }
+    while (this.first === null && !this.hasMetError && this.hasUnparsed) {
       if (this.needsBytes) {
         const n = Math.min(backlog.length, Math.max(PIECE_BYTES, parser.missingBytes()))
         parser.retain()
@@ -57,7 +72,7 @@ export class Input {
         backlog.drop(n)
       }
       const found = parser.next()
-      this.isBad = found === BAD
+      this.hasMetError = found === BAD
       this.needsBytes = found !== REQUEST
       if (found === REQUEST) this.first = parser.args
     }
@@ -73,6 +88,15 @@ export class Input {
     const { first, parser } = this
     this.drop()
     return first === parser.args || first === this.reused ? first!.clone() : first!
+  }
+
+  /** Undoes the last calls of `take`, which have returned these. */
+  putBack(requests: readonly Args[]): void {
+    const all = this.first === null ? requests : [...requests, this.take()]
+    for (const args of all.toReversed()) {
+      this.returned.push(args)
+      this.returnedBytes += args.extent()
+    }
   }
 
   /** Copies whatever still refers to the chunk that was fed. */

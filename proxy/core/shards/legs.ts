@@ -34,9 +34,9 @@ export interface Shards {
   readonly view: ClusterView | null
   readonly isKnown: boolean
   readonly unreadiness: string | null
-  /** `cross-shard-writes yes`, and `pipeline-order connection`. */
+  /** `cross-shard-writes yes`, and `pipeline-order`. */
   readonly spansShards: boolean
-  readonly ordersConnection: boolean
+  readonly order: 'connection' | 'release' | 'slot'
   anyShard(): ClusterShard
 }
 
@@ -122,11 +122,16 @@ export class Legs {
 
   /**
    * Whether another call may go to this leg now: if all calls in flight are on the same leg, which keeps
-   * their order, or if neither it nor any of them is ordered.
+   * their order, or if it need not wait for others and none of them is ordered.
    */
-  admits(leg: Leg, isOrdered: boolean): boolean {
+  admits(leg: Leg, { isOrdered, isRelease }: Pick<Call, 'isOrdered' | 'isRelease'>): boolean {
     if ((this.needsBarrier && this.inFlight > 0) || leg.isPaused || leg.isEnding) return false
-    return leg.calls.length === this.inFlight || (!isOrdered && this.ordered === 0)
+    return leg.calls.length === this.inFlight || (!isOrdered && !isRelease && this.ordered === 0)
+  }
+
+  /** For a call that is not admitted. */
+  waitsOnlyForOrder(leg: Leg): boolean {
+    return !this.needsBarrier && !leg.isPaused && !leg.isEnding
   }
 
   send(leg: Leg, request: Args, call: Call = new Call()): Call {
@@ -161,13 +166,13 @@ export class Legs {
    * Loads the script whose SHA-1 is argument i, unless this leg has done so. It is not enough that another
    * client has loaded it: after a failover this leg's session repeats its requests at the new primary, and
    * can load only the scripts that it knows before it does. Inside MULTI the request would be queued, so the
-   * side leg sends it.
+   * side leg sends it if `isInMulti`.
    */
-  loadScript(leg: Leg, args: Args, i: number): void {
+  loadScript(leg: Leg, args: Args, i: number, isInMulti = false): void {
     const script = this.shards.scripts.find(args, i)
     if (script === undefined || leg.loadedScripts?.get(script) === script.repeats) return
     const loadedScripts = (leg.loadedScripts ??= new WeakMap()).set(script, script.repeats)
-    const carrier = leg.session.isInMulti ? this.sideAt(leg.shard) : leg
+    const carrier = isInMulti ? this.sideAt(leg.shard) : leg
     const call = this.send(carrier, Args.of('PROXY', 'SCRIPT', script.source))
     call.onAnswer = () => isErrorReply(call.reply) && loadedScripts.delete(script)
     leg.session.state.keepScript(script.source)

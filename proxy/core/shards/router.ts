@@ -7,26 +7,28 @@
  * - A call is *withdrawn* when its leg hands it back unanswered, usually after MOVED or ASK, to be routed
  *   again.
  *
- * A request for one shard takes the fast path: it is sent as soon as `Legs.admits` allows, and its reply
- * passes unchanged. Any other request runs as a task.
+ * A request or whole transaction for one slot takes the fast path: it is sent as soon as `Legs.admits`
+ * allows, and its reply passes unchanged. Any other request runs as a task.
  */
 
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { deletesByExpiry } from '../../../shared/command/stores-value.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { Call, THIS_SHARD } from './call.ts'
 import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
 import { needsOnlyOneShard } from './info.ts'
 import type { Leg } from './leg.ts'
-import { ANY_SLOT, keysOf, slotOfKeys } from './routes.ts'
+import { ANY_SLOT, commonSlotOf, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import type { SlotMap } from './slot-map.ts'
 import { Subscriptions } from './subscriptions.ts'
 import { ask, type ClientContext, refuse, type Task } from './task.ts'
 import { Transaction } from './transaction.ts'
+import { WholeTransaction } from './whole-transaction.ts'
 
 /** The most requests of one client that may wait for their replies. */
 const QUEUE_MAX = 4096
@@ -40,6 +42,8 @@ export class Router {
   private task: Task | null = null
   /** Whether the output's queue has withdrawn calls that are still to be sent again. */
   private hasWithdrawn = false
+  /** Whether the next request has waited, and would not have with `pipeline-order release`. */
+  private waitsForOrder = false
   private readonly ctx: ClientContext
 
   constructor(ctx: ClientContext) {
@@ -71,8 +75,15 @@ export class Router {
     for (const call of output.queue) {
       if (call.withdrawn === null) continue
       const leg = legs.legFor(call)
-      if (!legs.admits(leg, call.isOrdered)) return false
-      this.send(leg, this.ctx.shards.routes.find(call.withdrawn), call.withdrawn, call)
+      const { prelude } = call
+      if (!legs.admits(leg, call)) return false
+      if (!(prelude instanceof WholeTransaction))
+        this.send(leg, shards.routes.find(call.withdrawn), call.withdrawn, call)
+      else if (!prelude.mayHaveRun) prelude.send(legs, leg, call)
+      else {
+        this.ctx.close({ reason: 'state', trouble: 'a shard has refused MULTI, and then redirected' })
+        return false
+      }
     }
     this.hasWithdrawn = false
     return true
@@ -90,38 +101,64 @@ export class Router {
    * input.
    */
   take(args: Args): boolean {
-    const { input, legs, output, shards } = this.ctx
+    const { input, shards } = this.ctx
     const entry = shards.routes.find(args)
     const slot = this.slotOf(entry, args)
-    if (slot === TASK) {
-      if (legs.inFlight > 0 || output.queue.length > 0) return false
-      const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
-      const request = input.take()
-      if (keys > 0) shards.gatherLimiter.enter(this.ctx, keys, () => wouldStall(shards.map, entry!, request))
-      output.hold()
-      this.task = this.taskFor(entry, request)
-    } else {
-      const leg = slot < 0 ? legs.anyLeg() : legs.at(legs.ownerOf(slot))
-      const isOrdered = slot < 0 || this.isOrdered(entry!)
-      if (output.queue.length >= QUEUE_MAX || !legs.admits(leg, isOrdered)) return false
-      const call = new Call(slot)
-      call.isOrdered = isOrdered
-      call.isForwarded = true
-      output.queue.push(call)
-      this.send(leg, entry, args, call)
-      input.drop()
-    }
+    if (slot === TASK)
+      return entry?.name === 'multi' && this.mayPipeline
+        ? this.takeMulti(entry)
+        : this.takeAsTask(entry, args)
+    const call = new Call(slot)
+    const leg = this.admit(call, slot < 0 ? Kind.barrier : kindOf(entry!, args))
+    if (leg === null) return false
+    this.send(leg, entry, args, call)
+    input.drop()
     return true
   }
 
-  /**
-   * Whether the command must not be in flight together with calls to other shards. That holds for blocking
-   * commands, for those that go to the shard of slot 0, such as PUBLISH, and with `pipeline-order connection`
-   * for everything but reads.
-   */
-  private isOrdered({ flags, route }: CommandEntry): boolean {
-    if ((flags & blocking) !== 0 || route === 'first' || route === 'query:first') return true
-    return (flags & readonly) === 0 && this.ctx.shards.ordersConnection
+  private takeMulti(entry: CommandEntry): boolean {
+    const { input, legs, shards } = this.ctx
+    const whole = WholeTransaction.take(this.ctx)
+    if (whole === null) return this.takeAsTask(entry, input.peek()!)
+    const exec = new Call(whole.slot)
+    const leg = this.admit(exec, Kind.release)
+    if (leg === null) input.putBack(whole.requests)
+    else {
+      exec.prelude = whole
+      whole.send(legs, leg, exec)
+      shards.host.stats.requests += whole.requests.length - 1
+    }
+    return leg !== null
+  }
+
+  private takeAsTask(entry: CommandEntry | null, args: Args): boolean {
+    const { input, legs, output, shards } = this.ctx
+    if (legs.inFlight > 0 || output.queue.length > 0) return false
+    const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
+    const request = input.take()
+    if (keys > 0) shards.gatherLimiter.enter(this.ctx, keys, () => wouldStall(shards.map, entry!, request))
+    output.hold()
+    this.task = this.taskFor(entry, request)
+    return true
+  }
+
+  /** Queues a call of the fast path, and returns its leg; null if it must wait. */
+  private admit(call: Call, kind: Kind): Leg | null {
+    const { legs, output, shards } = this.ctx
+    const { order } = shards
+    const leg = call.slot < 0 ? legs.anyLeg() : legs.at(legs.ownerOf(call.slot))
+    call.isOrdered = kind === Kind.barrier || (kind !== Kind.read && order === 'connection')
+    call.isRelease = kind === Kind.release && order === 'release'
+    if (output.queue.length >= QUEUE_MAX) return null
+    if (!legs.admits(leg, call)) {
+      this.waitsForOrder ||= order === 'connection' && kind <= Kind.value && legs.waitsOnlyForOrder(leg)
+      return null
+    }
+    if (this.waitsForOrder) shards.host.stats.orderWaits++
+    this.waitsForOrder = false
+    call.isForwarded = true
+    output.queue.push(call)
+    return leg
   }
 
   private send(leg: Leg, entry: CommandEntry | null, args: Args, call: Call): void {
@@ -149,10 +186,17 @@ export class Router {
   }
 
   private slotOf(entry: CommandEntry | null, args: Args): number {
+    return this.needsTasks ? TASK : plainSlotOf(entry, args)
+  }
+
+  private get needsTasks(): boolean {
     const { caching, output } = this.ctx
-    if (this.transaction.isOpen || caching !== null || output.muted > 0 || this.isInSubscriberMode)
-      return TASK
-    return plainSlotOf(entry, args)
+    return this.transaction.isOpen || caching !== null || output.muted > 0 || this.isInSubscriberMode
+  }
+
+  /** Whether a transaction that begins now may take the fast path. */
+  private get mayPipeline(): boolean {
+    return !this.needsTasks && !this.transaction.isWatching && this.ctx.isLoggedIn
   }
 
   private *answerSubscriber(entry: CommandEntry | null, args: Args): Task {
@@ -269,8 +313,27 @@ function plainSlotOf(entry: CommandEntry | null, args: Args): number {
     case 'cursor':
       return routedCursor(args) % SLOT_COUNT
     default:
-      return args.argc === 2 && entry!.route!.startsWith('split') ? slotOfArgument(args, 1) : TASK
+      return entry!.route!.startsWith('split') ? slotOfSplit(entry!, args) : TASK
   }
+}
+
+function slotOfSplit(entry: CommandEntry, args: Args): number {
+  const slot = args.argc === 2 ? slotOfArgument(args, 1) : commonSlotOf(entry, args)
+  return slot === ANY_SLOT ? TASK : slot
+}
+
+/**
+ * What a request means for the order. A `barrier` is never in flight together with calls to other shards: it
+ * may block, or goes to the shard of slot 0, as PUBLISH does. A `release` is any write but a plain `value`.
+ */
+const Kind = { read: 0, value: 1, release: 2, barrier: 3 } as const
+type Kind = (typeof Kind)[keyof typeof Kind]
+
+function kindOf(entry: CommandEntry, args: Args): Kind {
+  const { definition, flags, route } = entry
+  if ((flags & blocking) !== 0 || route === 'first' || route === 'query:first') return Kind.barrier
+  if ((flags & readonly) !== 0) return Kind.read
+  return definition.storesValue && !deletesByExpiry(entry, args) ? Kind.value : Kind.release
 }
 
 /**

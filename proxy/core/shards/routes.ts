@@ -70,6 +70,15 @@ export function keysOf(entry: CommandEntry, args: Args): number[] {
   return (entry.flags & flagBit.movablekeys) === 0 ? [...found.at.subarray(0, found.count)] : [first]
 }
 
+/** The slot that all its keys have; `ANY_SLOT` if they differ, or if that is not certain. */
+export function commonSlotOf(entry: CommandEntry, args: Args): number {
+  if (entry.keys.only > 0) return slotOfArgument(args, entry.keys.only)
+  if ((entry.flags & flagBit.movablekeys) !== 0 || firstKeyOf(entry, args) === undefined) return ANY_SLOT
+  const slot = slotOfArgument(args, found.at[0]!)
+  for (let i = 1; i < found.count; i++) if (slotOfArgument(args, found.at[i]!) !== slot) return ANY_SLOT
+  return slot
+}
+
 /** The part of a multi-key request that concerns one slot. */
 export interface Part {
   readonly slot: number

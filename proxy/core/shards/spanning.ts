@@ -27,7 +27,7 @@ interface Piece extends Part, Queued {
  */
 export function* loadScripts({ isLoggedIn, legs }: ClientContext, leg: Leg, queued: readonly Queued[]): Task {
   for (const { args, entry } of queued)
-    if (isLoggedIn && entry?.name.startsWith('evalsha')) legs.loadScript(leg, args, 1)
+    if (isLoggedIn && entry?.name.startsWith('evalsha')) legs.loadScript(leg, args, 1, leg.session.isInMulti)
   if (legs.side.get(leg.shard)?.calls.length) yield
 }
 

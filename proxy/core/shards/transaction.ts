@@ -65,6 +65,10 @@ export class Transaction {
     this.ctx = ctx
   }
 
+  get isWatching(): boolean {
+    return this.watch !== null
+  }
+
   clear(): void {
     this.isOpen = this.isDoomed = this.isSpanning = false
     this.place = this.leg = this.watch = null

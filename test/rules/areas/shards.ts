@@ -22,6 +22,9 @@ const mend = rowsIn(MENDS)
 const redirection = rowsIn('simulation/shard-proxy/redirection.test.ts')
 const gathering = rowsIn('simulation/shard-proxy/gatherings.test.ts')
 
+const ROUTER = 'proxy/core/shards/router.ts'
+const ofOrder = rowsIn('simulation/shard-proxy/order.test.ts')
+
 export const rules: Rule[] = [
   rule(
     'a redirect ends the connection',
@@ -47,7 +50,7 @@ export const rules: Rule[] = [
     'a write is in flight only with requests to its own shard',
     [CHANGES, 'a write does not begin before an earlier one to another shard is confirmed'],
     /expected ':1' to be ':0'/,
-    [LEGS, '(!isOrdered && this.ordered === 0)', 'true'],
+    [LEGS, '(!isOrdered && !isRelease && this.ordered === 0)', 'true'],
   ),
   rule(
     'after a withdrawal or a new map, nothing is sent until all calls have completed',
@@ -152,5 +155,31 @@ export const rules: Rule[] = [
     'server/engine/waiting/key-waits.ts',
     '|| wait.client.link?.turnsAway({ error }, false)',
     '',
+  ]),
+  ofOrder('a push waits for the earlier writes', /it overtakes a write/, [LEGS, '&& !isRelease', '']),
+  ofOrder('an expiry that deletes waits for the earlier writes', /it overtakes a write/, [
+    ROUTER,
+    '!deletesByExpiry(entry, args)',
+    'true',
+  ]),
+  ofOrder('a transaction waits for the earlier writes', /it overtakes a write/, [
+    ROUTER,
+    'this.admit(exec, Kind.release)',
+    'this.admit(exec, Kind.value)',
+  ]),
+  ofOrder('transactions are sent without waiting for replies', /the writes that have run/, [
+    ROUTER,
+    "entry?.name === 'multi' && this.mayPipeline",
+    'false',
+  ]),
+  ofOrder('a transaction after WATCH aborts when the key has changed', /the WATCH has stayed|another slot/, [
+    ROUTER,
+    '!this.transaction.isWatching &&',
+    '',
+  ]),
+  ofOrder('requests that have run outside a refused MULTI are not sent again', /a write may run twice/, [
+    ROUTER,
+    '!prelude.mayHaveRun',
+    'true',
   ]),
 ]

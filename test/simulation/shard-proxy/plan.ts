@@ -7,7 +7,7 @@ export interface RoutedPlan extends ShardPlan {
   readonly routed: {
     /** `cross-shard-writes` and `pipeline-order`. */
     readonly spans: boolean
-    readonly order: 'connection' | 'slot'
+    readonly order: 'connection' | 'release' | 'slot'
     /** After the faults a shard is added, gets slots, and is removed, while primaries fail. */
     readonly grows: boolean
   }
@@ -16,7 +16,7 @@ export interface RoutedPlan extends ShardPlan {
 export function routedPlanOf(seed: number): RoutedPlan {
   const random = new SeededRandom(seed ^ 0x51075000)
   const plan = shardPlanOf(seed)
-  const order = random.chance(0.25) ? 'slot' : 'connection'
+  const order = random.chance(0.25) ? 'slot' : seed % 3 === 0 ? 'release' : 'connection'
   return {
     ...plan,
     faults: strained(random.below(2 ** 31), plan.faults, ['proxy crash', 'proxy crash', 'long commands']),

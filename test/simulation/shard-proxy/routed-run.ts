@@ -42,7 +42,7 @@ export class RoutedRun extends ShardRun {
       `pipeline-order ${order}`,
     ].join('\n')
     const proxies = ['10.0.3.1', '10.0.3.2'].map(host => new ProxyMachine(world, host, [], config))
-    const checksOrder = order === 'connection' && !plan.faults.some(({ kind }) => kind === 'clock jump')
+    const checksOrder = order !== 'slot' && !plan.faults.some(({ kind }) => kind === 'clock jump')
     this.site = { ...shards.subject, proxies, sentinels: [] }
     this.proxies = new Proxies(this.site, { proxies: true }, this.tally, () => this.excuse())
     this.proxies.Application = applicationWith({ tags: lists, spans, checksOrder })

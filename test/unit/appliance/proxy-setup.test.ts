@@ -75,7 +75,7 @@ test("the proxy's directives need the proxy of a cluster, and values that it tak
     )
   expect(check('slot', true)).not.toThrow()
   expect(check('slot', false)).toThrow('for the proxy of a cluster')
-  expect(check('any', true)).toThrow(/^Cannot set pipeline-order: .*connection, slot/)
+  expect(check('any', true)).toThrow(/^Cannot set pipeline-order: .*connection, release, slot/)
 })
 
 test('the flag takes only ports', () => {

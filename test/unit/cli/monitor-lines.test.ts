@@ -14,8 +14,8 @@ test('every byte of a key comes back, wherever the lines are cut, and another re
     reader.read(bytes.subarray(cut), line => lines.push(line))
     expect(reader.hasEnded).toBe(true)
     expect(lines).toEqual([
-      { db: 0, from: '[::1]:50312', words: ['get', key] },
-      { db: 12, from: 'lua', words: ['set', '', '\\'] },
+      { atUs: 1_500_000, db: 0, from: '[::1]:50312', words: ['get', key] },
+      { atUs: 1_600_000, db: 12, from: 'lua', words: ['set', '', '\\'] },
     ])
   }
 })

@@ -33,6 +33,10 @@ export const REASONS = {
   noCluster: ['has a script with the flag no-cluster', 'Rewrite the script for one slot.'],
   inTransaction: ['cannot be part of a transaction', 'Send it by itself.'],
   node: ['is about one node', 'Send it to each node instead of the URL.'],
+  order: [
+    'seems to be in one pipeline, with keys of two slots',
+    "With 'pipeline-order release', others may see the second write first. If that matters, await the first.",
+  ],
   database: ['needs a database other than 0', PREFIX],
 } as const
 

@@ -4,6 +4,8 @@
  */
 
 export interface MonitorLine {
+  /** When it has run, by the server's clock. */
+  readonly atUs: number
   readonly db: number
   /** The client's address, `unix:<path>`, or `lua` for a command that a script has called. */
   readonly from: string
@@ -31,9 +33,9 @@ export class MonitorLines {
     for (let at = 0; at < bytes.length && !this.hasEnded; at++) {
       at = this.advance(bytes, at)
       if (at === bytes.length) return
-      const [, db, from] = /^\+[\d.]+ \[(\d+) (.*)\] $/.exec(this.head) ?? []
+      const [, time, db, from] = /^\+([\d.]+) \[(\d+) (.*)\] $/.exec(this.head) ?? []
       if (from === undefined) this.hasEnded = true
-      else hear({ db: Number(db), from, words: this.words })
+      else hear({ atUs: Math.round(Number(time) * 1e6), db: Number(db), from, words: this.words })
       this.state = 'head'
       this.head = ''
       this.words = []

@@ -10,6 +10,7 @@ import { excerpt } from '../../../../shared/health/words.ts'
 import { Args } from '../../../../shared/resp/args.ts'
 import { Judge, type Objection } from './judge.ts'
 import type { MonitorLine } from './monitor-lines.ts'
+import { Pipelines } from './pipelines.ts'
 
 const CLIENTS_NAMED = 5
 
@@ -30,6 +31,7 @@ class Connection {
   /** The number of its requests in each database but 0. */
   readonly requests = new Map<number, number>()
   readonly judge: Judge
+  readonly pipelines: Pipelines = new Pipelines(objection => this.object(objection))
   /** The number of the last list that had it, or during which it was heard. */
   seenAt = 0
 
@@ -85,7 +87,7 @@ export class Traffic {
     this.commands = commands
   }
 
-  hear({ db, from, words }: MonitorLine): void {
+  hear({ atUs, db, from, words }: MonitorLine): void {
     const args = Args.ofList(words)
     const command = this.commands.find(args)
     const entry = command?.resolve(args)
@@ -100,6 +102,7 @@ export class Traffic {
     connection.learnFrom(entry, args)
     if (entry.route === 'transaction' && from.startsWith('unix:')) this.hasUnixTransactions = true
     else connection.judge.request(entry, args)
+    connection.pipelines.request(entry, args, atUs)
   }
 
   /** Takes the reply to CLIENT LIST, which also shows what a connection has set before the watch. */

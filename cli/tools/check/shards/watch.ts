@@ -142,8 +142,8 @@ class Watch {
       const what = `${example.subject} ${fault}: ${count(tally.count, 'time')}${keys && `, as with ${keys}`}.`
       const isAllowed = example.reason === 'spans' && flags.crossShardWrites
       const message = `${what} ${isAllowed ? 'It will not be atomic.' : remedy}`
-      for (const client of tally.clients)
-        findings.add(isAllowed ? 'note' : 'blocker', 'command', client, message)
+      const severity = isAllowed || example.reason === 'order' ? 'note' : 'blocker'
+      for (const client of tally.clients) findings.add(severity, 'command', client, message)
     }
     if (traffic.withKeys === 0) this.unchecked('No request had a key. Watch while the applications work.')
     if (traffic.unknown > 0)
