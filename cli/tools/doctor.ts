@@ -81,12 +81,11 @@ async function diagnosisOf(connections: Connections, scanMs: number): Promise<[D
 function ofOrder(proxy: HeardProxy): Symptom[] {
   const { isWatching, orderWaits = 0, requests = 0 } = proxy
   if (!isWatching || orderWaits < Math.max(ORDER_WAITS.least, ORDER_WAITS.share * requests)) return []
-  const facts =
-    `At the proxy ${addressOfProxy(proxy)}, ${orderWaits} of ${count(requests, 'request')} have waited ` +
-    'for an earlier one to another shard.'
+  const waited = `${count(orderWaits, 'request')} of ${requests.toLocaleString('en')} have waited`
+  const facts = `At the proxy ${addressOfProxy(proxy)}, ${waited} for an earlier one to another shard.`
   const remedy =
-    "Give the proxy 'pipeline-order release', unless a plain value must follow an earlier write of its " +
-    'pipeline.'
+    "Give the proxy 'pipeline-order release' (--set of up and init, or the chart's proxy.pipelineOrder), " +
+    'unless a plain value or a read must follow an earlier write of its pipeline.'
   return [{ severity: 'note', code: 'order-waits', facts, remedy }]
 }
 

@@ -106,8 +106,6 @@ export type Command<C> = {
   tips?: string[]
   /** Needed without `keys`. Subcommands take `node` from their container unless they say otherwise. */
   route?: Route
-  /** Only in the table that a proxy gets from a node: see `stores-value.ts`. */
-  storesValue?: true
   history?: [version: string, change: string][]
   /** Not meant for users; COMMAND DOCS calls it `syscmd`. */
   system?: true

@@ -135,7 +135,7 @@ test('doctor says when many requests wait for the order of their connection', as
   await client.ask([['AUTH', scene.password], ...writes])
   await bed.sleep(1500)
   expect(await tool('doctor URL')).toMatch(
-    /note: At the proxy \S+ \d+ of \d+ requests have waited .*\n +remedy: .*pipeline-order release/,
+    /note: At the proxy \S+ \d+ requests of \d+ have waited .*\n +remedy: .*pipeline-order release/,
   )
   client.close()
 })

@@ -14,13 +14,13 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
-import { deletesByExpiry } from '../../../shared/command/stores-value.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { Call, THIS_SHARD } from './call.ts'
 import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
 import { needsOnlyOneShard } from './info.ts'
 import type { Leg } from './leg.ts'
+import { Kind, kindOf } from './order.ts'
 import { ANY_SLOT, commonSlotOf, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
@@ -34,7 +34,9 @@ import { WholeTransaction } from './whole-transaction.ts'
 const QUEUE_MAX = 4096
 /** Stands in place of a slot for a request that runs as a task. */
 const TASK = -3
-const { blocking, no_mandatory_keys: runsScript, readonly } = flagBit
+/** By `pipeline-order`: from this kind on, a call is not in flight together with calls to other shards. */
+const ORDERED_FROM = { connection: Kind.value, release: Kind.acquire, slot: Kind.barrier }
+const { no_mandatory_keys: runsScript } = flagBit
 
 export class Router {
   readonly subscriptions: Subscriptions
@@ -44,6 +46,8 @@ export class Router {
   private hasWithdrawn = false
   /** Whether the next request has waited, and would not have with `pipeline-order release`. */
   private waitsForOrder = false
+  /** Among the calls since none was in flight. */
+  private strictest: Kind = Kind.read
   private readonly ctx: ClientContext
 
   constructor(ctx: ClientContext) {
@@ -121,7 +125,7 @@ export class Router {
     const whole = WholeTransaction.take(this.ctx)
     if (whole === null) return this.takeAsTask(entry, input.peek()!)
     const exec = new Call(whole.slot)
-    const leg = this.admit(exec, Kind.release)
+    const leg = this.admit(exec, Kind.acquire)
     if (leg === null) input.putBack(whole.requests)
     else {
       exec.prelude = whole
@@ -147,15 +151,18 @@ export class Router {
     const { legs, output, shards } = this.ctx
     const { order } = shards
     const leg = call.slot < 0 ? legs.anyLeg() : legs.at(legs.ownerOf(call.slot))
-    call.isOrdered = kind === Kind.barrier || (kind !== Kind.read && order === 'connection')
+    call.isOrdered = kind >= ORDERED_FROM[order]
     call.isRelease = kind === Kind.release && order === 'release'
-    if (output.queue.length >= QUEUE_MAX) return null
+    // A transaction is one call in the queue, and many in flight.
+    if (output.queue.length >= QUEUE_MAX || legs.inFlight >= QUEUE_MAX) return null
     if (!legs.admits(leg, call)) {
-      this.waitsForOrder ||= order === 'connection' && kind <= Kind.value && legs.waitsOnlyForOrder(leg)
+      const mayPass = kind <= Kind.value && this.strictest < Kind.acquire
+      this.waitsForOrder ||= order === 'connection' && mayPass && legs.waitsOnlyForOrder(leg)
       return null
     }
     if (this.waitsForOrder) shards.host.stats.orderWaits++
     this.waitsForOrder = false
+    if (legs.inFlight === 0 || kind > this.strictest) this.strictest = kind
     call.isForwarded = true
     output.queue.push(call)
     return leg
@@ -320,20 +327,6 @@ function plainSlotOf(entry: CommandEntry | null, args: Args): number {
 function slotOfSplit(entry: CommandEntry, args: Args): number {
   const slot = args.argc === 2 ? slotOfArgument(args, 1) : commonSlotOf(entry, args)
   return slot === ANY_SLOT ? TASK : slot
-}
-
-/**
- * What a request means for the order. A `barrier` is never in flight together with calls to other shards: it
- * may block, or goes to the shard of slot 0, as PUBLISH does. A `release` is any write but a plain `value`.
- */
-const Kind = { read: 0, value: 1, release: 2, barrier: 3 } as const
-type Kind = (typeof Kind)[keyof typeof Kind]
-
-function kindOf(entry: CommandEntry, args: Args): Kind {
-  const { definition, flags, route } = entry
-  if ((flags & blocking) !== 0 || route === 'first' || route === 'query:first') return Kind.barrier
-  if ((flags & readonly) !== 0) return Kind.read
-  return definition.storesValue && !deletesByExpiry(entry, args) ? Kind.value : Kind.release
 }
 
 /**

@@ -1,8 +1,6 @@
 /** What a proxy asks the nodes of a cluster (docs/internals/shards.md). */
-
 import { clientState } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
-import { storesValue } from '../../../shared/command/stores-value.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
@@ -33,7 +31,6 @@ function routeOf(entry: CommandEntry, name: string): object {
     flags: [...flags.filter(flag => flag !== 'movablekeys'), ...(getKeys ? ['movablekeys' as const] : [])],
     keys: keys?.map(({ flags, begin, find }) => ({ flags, begin, find })),
     route: entry.route ?? 'node',
-    storesValue: storesValue(entry) || undefined,
     subcommands: entry.subcommands
       ?.entries()
       .map(([name, sub]) => routeOf(sub, name))

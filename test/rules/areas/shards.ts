@@ -158,14 +158,24 @@ export const rules: Rule[] = [
   ]),
   ofOrder('a push waits for the earlier writes', /it overtakes a write/, [LEGS, '&& !isRelease', '']),
   ofOrder('an expiry that deletes waits for the earlier writes', /it overtakes a write/, [
-    ROUTER,
-    '!deletesByExpiry(entry, args)',
+    'proxy/core/shards/order.ts',
+    'args.integer(2) > 0',
     'true',
   ]),
   ofOrder('a transaction waits for the earlier writes', /it overtakes a write/, [
     ROUTER,
-    'this.admit(exec, Kind.release)',
+    'this.admit(exec, Kind.acquire)',
     'this.admit(exec, Kind.value)',
+  ]),
+  ofOrder('what follows SETNX b me waits for it', /it overtakes a lock/, [
+    ROUTER,
+    'call.isOrdered = kind >= ORDERED_FROM[order]',
+    'call.isOrdered = kind === Kind.barrier',
+  ]),
+  ofOrder('a client has a bounded number of queued requests in flight', /the requests in flight/, [
+    ROUTER,
+    '|| legs.inFlight >= QUEUE_MAX',
+    '',
   ]),
   ofOrder('transactions are sent without waiting for replies', /the writes that have run/, [
     ROUTER,

@@ -7,7 +7,7 @@ describe('with pipeline-order release', () => {
   /** Whether a request reaches the second shard while the first one has not answered `earlier`. */
   function overtakes(lines: string[], earlier = `SET ${A} 1`): boolean {
     const { connect, proxy, scene, world } = start('pipeline-order release')
-    const client = connect(`GET ${A}`, `SET ${B} 0`)
+    const client = connect(`GET ${A}`, `SET ${B} 0`, `HSET {${B}}h f 0`)
     const { server } = scene.owner(B)!.node
     const before = server.dirty
     world.network.cut(proxy.host, scene.owner(A)!.host)
@@ -36,11 +36,19 @@ describe('with pipeline-order release', () => {
     ['DEL', `DEL ${B}`],
     ['GETDEL', `GETDEL ${B}`],
     ['an expiry that deletes', `PEXPIRE ${B} 0`],
+    ['an expiry of a field', `HPEXPIRE {${B}}h 0 FIELDS 1 f`],
+    ['SET with a time that has passed', `SET ${B} 1 PXAT 1`],
+    ['a store of nothing', `SINTERSTORE ${B} {${B}}none`],
     ['a script', `EVAL return(redis.call("del",KEYS[1])) 1 ${B}`],
     ['a transaction', 'MULTI', `SET ${B} 1`, 'EXEC'],
   ])('%s waits for the earlier writes', (_, ...lines) => {
     expect(overtakes(lines), 'it overtakes a write').toBe(false)
   })
+
+  test.each([`SET ${A} me NX PX 1000`, `SETNX ${A} me`, `EVAL return(1) 1 ${A}`])(
+    'what follows %s waits for it',
+    lock => expect(overtakes([`SET ${B} 1`], lock), 'it overtakes a lock').toBe(false),
+  )
 
   test('an unlock waits for a read', () => {
     expect(overtakes([`DEL ${B}`], `GET ${A}`)).toBe(false)
@@ -70,6 +78,7 @@ test.each([
 ])('with pipeline-order %s, %i requests count as delayed by the order', (order, count) => {
   const { all, connect, proxy } = start(`pipeline-order ${order}`)
   all(connect(`GET ${A}`, `GET ${B}`), `SET ${A} 1`, `SET ${B} 1`, `GET ${A}`, `GET ${B}`, `DEL ${A}`)
+  all(connect(), 'PUBLISH news 1', `GET ${C}`)
   expect(proxy.node.stats.orderWaits).toBe(count)
 })
 
@@ -91,6 +100,17 @@ describe('within one slot', () => {
     expect(server.dirty - before, 'the writes that have run').toBeGreaterThanOrEqual(20)
     world.network.heal()
     world.runUntil(() => client.replies.length === 10 * lines.length)
+  })
+
+  test('a client has a bounded number of queued requests in flight', () => {
+    const { connect, proxy, scene, world } = start()
+    const client = connect(`GET ${A}`)
+    const { server } = scene.owner(A)!.node
+    const before = server.dirty
+    world.network.cut(scene.owner(A)!.host, proxy.host)
+    for (let i = 0; i < 30; i++) client.sendAtOnce(['MULTI', ...Array(200).fill(`INCR ${A}`), 'EXEC'])
+    world.run(100)
+    expect(server.dirty - before, 'the requests in flight').toBe(4200)
   })
 
   test('pipelined transactions keep their replies in order among other requests', () => {

@@ -24,6 +24,7 @@ test.each([
   'SET a 1; EXPIRE b 0',
   'SET {a}1 1; SET {a}2 1',
   'GET a; SET b 1',
+  'SET a 1 NX; SET b 1',
   'SET a 1; MULTI; SET b 1; EXEC',
 ])('%s keeps its order', lines => expect(named(lines)).toEqual([]))
 

@@ -4,10 +4,10 @@
  * a reply could have made its way to the client.
  */
 
+import { Kind, kindOf } from '../../../../proxy/core/shards/order.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { slotOfArgument } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
-import { deletesByExpiry, storesValue } from '../../../../shared/command/stores-value.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { type Objection, spelling } from './judge.ts'
 
@@ -33,9 +33,9 @@ export class Pipelines {
     const { at, count } = routedArguments(entry, args)
     if (count === 0 || (flags & (flagBit.write | flagBit.no_mandatory_keys)) === 0) return
     const [key, slot] = [args.text(at[0]!), slotOfArgument(args, at[0]!)]
-    this.last = { entry, key, slot }
-    if (last === null || last.slot === slot || this.isInTransaction) return
-    if (!storesValue(entry) || deletesByExpiry(entry, args)) return
+    const kind = this.isInTransaction ? Kind.acquire : kindOf(entry, args)
+    if (kind !== Kind.read) this.last = kind < Kind.acquire ? { entry, key, slot } : null
+    if (last === null || last.slot === slot || kind !== Kind.value) return
     const subject = `${spelling(entry)} after ${spelling(last.entry)}`
     this.object({ reason: 'order', subject, keys: [last.key, key] })
   }
