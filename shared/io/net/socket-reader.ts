@@ -8,6 +8,9 @@ import { own } from '../loop/own-loop.ts'
 import { setPaused } from './pausing.ts'
 import type { Reader } from './read-into.ts'
 
+/** In one round, as in Node's loop. */
+const READS_MAX = 32
+
 export class SocketReader implements Watcher {
   /** Null while Node's socket reads, which passes its bytes to the same `Reader`. */
   private loop: EventLoop | null = null
@@ -50,9 +53,13 @@ export class SocketReader implements Watcher {
 
   readable(isBroken: boolean): void {
     const loop = this.loop!
-    const n = isBroken ? 0 : loop.read(this.fd)
-    if (n > 0) this.read(loop.buffer, n)
-    else this.handBack()
+    let n = isBroken ? 0 : loop.read(this.fd)
+    if (n <= 0) return this.handBack()
+    // A full buffer means that more is probably waiting. If not, or at the end, the next round finds out.
+    for (let left = READS_MAX - 1; n > 0; left--) {
+      this.read(loop.buffer, n)
+      n = n === loop.buffer.length && left > 0 && this.isWatched ? loop.read(this.fd) : 0
+    }
   }
 
   private unwatch(): void {
