@@ -4,12 +4,13 @@
  * move that was interrupted.
  */
 
+import { slotOfDatabase } from '../../shared/bytes/key-slot.ts'
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
 import { Declined, type Questioner } from '../tools/connect/questioner.ts'
 import { attempt, sentence } from '../tools/failure.ts'
-import { untilCluster, untilNone } from './job.ts'
+import { nodeAt, untilCluster, untilNone } from './job.ts'
 import { infoOf, isHeard, shardOf } from './nodes.ts'
 import { lastResort } from './stops.ts'
 
@@ -23,14 +24,24 @@ export async function moveByKeys(
   target: ClusterNode,
   slot: number,
 ): Promise<void> {
-  const database = infoOf(source).databases.find(({ db }) => db > 0)?.db
-  if (database !== undefined) {
-    throw new Mistake(`${source.where} has keys in database ${database}; only those of database 0 can move.`)
+  const spread = infoOf(source).databases.find(({ db }) => db > 0 && !infoOf(source).isOurs)?.db
+  if (spread !== undefined) {
+    throw new Mistake(`${source.where} has keys in database ${spread}; only those of database 0 can move.`)
+  }
+  const session = await op.connections.session(source)
+  // Others refuse it, and have no such database.
+  await session.request(['CLIENT', 'CAPA', 'databases'])
+  const [stays] = infoOf(target).isOurs ? [] : await databasesIn(op, source, slot)
+  if (stays !== undefined) {
+    throw new Mistake(`The slot ${slot} holds database ${stays}, so it can move only to a node of Holdfast.`)
   }
   const setSlot = (node: ClusterNode, ...words: string[]) => insist(op, node, slot, words)
   await setSlot(target, 'IMPORTING', source.id)
   await setSlot(source, 'MIGRATING', target.id)
-  const refusal = await sendKeys(op, await op.connections.session(source), target, slot)
+  let refusal: string | null = null
+  for (const db of await databasesIn(op, source, slot))
+    refusal ??= await sendDatabase(op, session, target, db)
+  refusal ??= await sendKeys(op, session, target, slot, 0)
   if (refusal !== null) {
     // The target stops taking keys first, so that its count is final.
     await setSlot(target, 'STABLE')
@@ -66,18 +77,49 @@ async function pendingIf(text: string, request: Promise<unknown>): Promise<strin
   return failure.message
 }
 
+/** The databases other than 0 that a node has in a slot now. */
+async function databasesIn(op: Operation, { address }: ClusterNode, slot: number): Promise<number[]> {
+  const numbers = infoOf(await nodeAt(op, address)).databases.map(({ db }) => db)
+  return numbers.filter(db => db > 0 && slotOfDatabase(db) === slot)
+}
+
+async function sendDatabase(
+  op: Operation,
+  source: Questioner,
+  target: ClusterNode,
+  db: number,
+): Promise<string | null> {
+  const selected = await source.request(['SELECT', `${db}`])
+  if (selected instanceof Declined) return selected.text
+  try {
+    return await sendKeys(op, source, target, slotOfDatabase(db), db)
+  } finally {
+    await source.request(['SELECT', '0'])
+  }
+}
+
 /** Returns the error of MIGRATE, or null when the slot is empty. */
 async function sendKeys(
   { target: { logins, patienceMs, timeoutMs } }: Operation,
   source: Questioner,
   { line, address }: ClusterNode,
   slot: number,
+  db: number,
 ): Promise<string | null> {
   const { user, password } = logins.server ?? {}
   const login = password === undefined ? [] : user ? ['AUTH2', user, password] : ['AUTH', password]
   const host = line.ip || ('host' in address ? address.host : '')
   // A key that both have is left from a MIGRATE without an answer, and the source's is the one in use.
-  const words = ['MIGRATE', host, `${line.tcpPort}`, '', '0', `${Math.ceil(patienceMs)}`, 'REPLACE', ...login]
+  const words = [
+    'MIGRATE',
+    host,
+    `${line.tcpPort}`,
+    '',
+    `${db}`,
+    `${Math.ceil(patienceMs)}`,
+    'REPLACE',
+    ...login,
+  ]
   for (;;) {
     const keys = await source.request<Buffer[]>(
       ['CLUSTER', 'GETKEYSINSLOT', `${slot}`, `${KEYS_AT_ONCE}`],

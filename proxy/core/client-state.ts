@@ -16,6 +16,8 @@ export class ClientState {
   isResp3 = false
   isWatching = false
   subscribed = 0
+  /** The selected database. */
+  db = 0
   /** Another connection has named it in CLIENT TRACKING REDIRECT. */
   isBound = false
   /** It has sent CLIENT QUORUM OFF at some time. */
@@ -101,6 +103,7 @@ export class ClientState {
     else if (name === 'RESET') this.reset()
     else if (kind === 'setting') this.settings.set(name === 'READWRITE' ? 'READONLY' : name, words)
     else if (name.endsWith('WATCH')) this.isWatching = name === 'WATCH'
+    if (name === 'SELECT') this.db = Number(words[1])
   }
 
   noteScript(args: Args): void {
@@ -178,6 +181,7 @@ export class ClientState {
     this.isResp3 = false
     this.isWatching = false
     this.subscribed = 0
+    this.db = 0
     this.login = null
     this.tracking.clear()
     this.subscriptions.clear()

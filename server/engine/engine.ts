@@ -219,7 +219,7 @@ export class Engine<Parts extends object = object> {
     if ((state & SLOW_STATE) === 0 && entry !== null && this.gates.areOpen(entry.flags)) {
       const arity = entry.arity
       const valid = arity > 0 ? args.argc === arity : args.argc >= -arity
-      if (valid && (this.router === null || this.router.serves(entry, args))) {
+      if (valid && (this.router === null || this.router.serves(entry, args, client.db))) {
         this.call(client, entry, args)
         return
       }

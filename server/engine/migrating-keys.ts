@@ -8,7 +8,7 @@
  * While slots are handed over to another node, all requests for them wait, reads too. Neither their keys nor
  * those of MIGRATE expire or are evicted here meanwhile: the target has them too, and would report it again.
  */
-import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { keySlot, slotOfKey } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
@@ -48,8 +48,8 @@ export class MigratingKeys {
     return this.keys.has(key)
   }
 
-  holds(buf: Uint8Array, off: number, len: number): boolean {
-    return this.pausedSlots.has(keySlot(buf, off, len)) || this.keys.has(latin1(buf, off, len))
+  holds(db: number, buf: Uint8Array, off: number, len: number): boolean {
+    return this.pausedSlots.has(slotOfKey(db, buf, off, len)) || this.keys.has(latin1(buf, off, len))
   }
 
   drop(key: Uint8Array): void {
@@ -59,15 +59,16 @@ export class MigratingKeys {
 
   /** Whether the request, or one in the queue of an EXEC, has to wait. */
   blocks(client: Client, entry: CommandEntry, args: Args): boolean {
-    if (entry.name !== 'exec') return this.names(entry, args)
-    return client.queue?.some(queued => this.names(queued.entry, queued.args)) ?? false
+    if (entry.name !== 'exec') return this.names(entry, args, client.db)
+    return client.queue?.some(queued => this.names(queued.entry, queued.args, client.db)) ?? false
   }
 
-  private names(entry: CommandEntry, args: Args): boolean {
+  private names(entry: CommandEntry, args: Args, db: number): boolean {
     const { definition, flags, keys } = entry
-    if (this.pausedSlots.size > 0 && this.pausedSlots.has(slotOfRequest(entry, args))) return true
+    if (this.pausedSlots.size > 0 && this.pausedSlots.has(slotOfRequest(entry, args, db))) return true
     if (definition.group === 'scripting' && (flags & flagBit.may_replicate) !== 0) {
-      const slot = this.inCluster && keys.any ? declaredSlot(args) : NO_SLOT
+      const slot = this.inCluster && keys.any && db === 0 ? declaredSlot(args) : NO_SLOT
+      if (db !== 0 && this.keys.size === 0) return false
       return slot === NO_SLOT || this.keys.values().some(moving => moving === slot)
     }
     if ((flags & flagBit.write) === 0) return false

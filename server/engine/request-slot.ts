@@ -1,5 +1,6 @@
-/** What decides the slot of a request: its keys, or its shard channels. */
-import { slotOfArgument } from '../../shared/command/argument-slot.ts'
+/** What decides the slot of a request: its keys, its shard channels, or a database other than 0. */
+import { slotOfDatabase } from '../../shared/bytes/key-slot.ts'
+import { slotOfArgument, usesDatabase } from '../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -25,7 +26,8 @@ export function routedArguments(entry: CommandEntry, args: Args): FoundKeys {
 }
 
 /** The slot of a request with a valid arity, `NO_SLOT` or `CROSS_SLOT`. */
-export function slotOfRequest(entry: CommandEntry, args: Args): number {
+export function slotOfRequest(entry: CommandEntry, args: Args, db: number): number {
+  if (db !== 0 && usesDatabase(entry)) return slotOfDatabase(db)
   const { only } = entry.keys
   if (only > 0) return slotOfArgument(args, only)
   const { count, at } = routedArguments(entry, args)

@@ -11,7 +11,7 @@ export interface Router {
   readonly stats: SlotMeter
   readonly openSlots: KeyCopies
   /** For the short path: the request has no keys, or their slot is ours and at rest. */
-  serves(entry: CommandEntry, args: Args): boolean
+  serves(entry: CommandEntry, args: Args, db: number): boolean
   /** The error for a request, or null. EXEC is routed by its whole queue. `flags` are its demands. */
   route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null
   /** The first slot from this one on that is not ours and at rest; 16,384 if there is none. */
@@ -29,11 +29,11 @@ export const CONFLICT = 'CONFLICT'
 /** What is known about the two copies that a key may have while its slot moves key by key. */
 export interface KeyCopies {
   /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
-  wasWritten(key: Uint8Array): boolean
+  wasWritten(db: number, key: Uint8Array): boolean
   /** At the source. */
-  yieldsTo(key: Uint8Array): Yielding
+  yieldsTo(db: number, key: Uint8Array): Yielding
   /** Runs the change by which a key arrives or leaves, which is no write of a client. */
-  move(key: Uint8Array, change: () => void): void
+  move(db: number, key: Uint8Array, change: () => void): void
   /** Runs CLUSTER SETSLOT. */
   setSlot(slot: number, change: () => void): void
 }

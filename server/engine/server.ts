@@ -185,8 +185,7 @@ export class Server {
     this.links = parts.links
     const inCluster = parts.store.bool('cluster-enabled')
     this.inCluster = inCluster
-    const databases = inCluster ? 1 : parts.store.number('databases')
-    this.keyspace = new Keyspace(databases, parts.random, parts.settings, inCluster)
+    this.keyspace = new Keyspace(parts.store.number('databases'), parts.random, parts.settings, inCluster)
     this.metadata = new Metadata()
     this.sincePromotion = new SincePromotion(this.keyspace, this.metadata)
     this.messageLog = new MessageLog(parts.clock)

@@ -51,7 +51,7 @@ export abstract class DatabaseLookup {
     this.index = index
     this.records = records
     this.state = state
-    this.table = createTable(records.arena, state.bySlot)
+    this.table = createTable(records.arena, state, index)
     this.expires = new ExpiryIndex(records)
     this.timedHashes = new FieldExpiryIndex(records)
     this.avgTtl = 0

@@ -7,6 +7,7 @@ import type { Records } from './records.ts'
 import type { Table } from './table/table.ts'
 
 interface Holder {
+  readonly index: number
   readonly records: Records
   readonly table: Table
 }
@@ -17,8 +18,8 @@ export function isInTransit(db: Holder, state: KeyspaceState, ref: number): bool
 }
 
 /** The part of `isInTransit` that a client's request can meet. */
-export function isLeaving({ records }: Holder, { leaving }: KeyspaceState, ref: number): boolean {
+export function isLeaving({ index, records }: Holder, { leaving }: KeyspaceState, ref: number): boolean {
   if (leaving.size === 0) return false
   records.load(ref)
-  return leaving.holds(records.bytes, records.keyAt, records.keyLength)
+  return leaving.holds(index, records.bytes, records.keyAt, records.keyLength)
 }

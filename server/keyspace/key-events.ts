@@ -84,13 +84,13 @@ export interface KeyNotices {
 type Stamp = (db: number, buf: Uint8Array, off: number, len: number) => void
 
 /** Hears of a key that a command has changed. */
-type WriteWatch = (buf: Uint8Array, off: number, len: number) => void
+type WriteWatch = (db: number, buf: Uint8Array, off: number, len: number) => void
 
 /** Hears of a new key, whose name is at `buf[off]`. */
 type NameWatch = (buf: Uint8Array, off: number) => void
 
 /** Whether clients must not hear of this event of a key; that of client-side caching is `invalidate`. */
-type Concealment = (event: string, buf: Uint8Array, off: number, len: number) => boolean
+type Concealment = (event: string, db: number, buf: Uint8Array, off: number, len: number) => boolean
 
 /** Client-side caching; keys are latin1. */
 interface KeyTracking {
@@ -323,9 +323,9 @@ export class KeyEvents {
   /** Like `changed`, where Redis sends no notification. */
   touched(db: number, buf: Uint8Array, off: number, len: number, byCommand = true): void {
     if ((this.wanted & STAMPED) !== 0 && byCommand) this.stamp!(db, buf, off, len)
-    if ((this.wanted & WRITTEN) !== 0 && byCommand) this.writeWatch!(buf, off, len)
+    if ((this.wanted & WRITTEN) !== 0 && byCommand) this.writeWatch!(db, buf, off, len)
     if ((this.wanted & WATCHED) !== 0) this.watch!.touch(db, buf, off, len)
-    if ((this.wanted & TRACKED) === 0 || this.conceals?.('invalidate', buf, off, len)) return
+    if ((this.wanted & TRACKED) === 0 || this.conceals?.('invalidate', db, buf, off, len)) return
     this.tracking!.touch(latin1(buf, off, len), byCommand)
   }
 
@@ -337,7 +337,7 @@ export class KeyEvents {
 
   /** The fields of a hash that the event just reported concerns. */
   fieldsNoted(db: number, key: Uint8Array, event: string, fields: readonly Uint8Array[]): void {
-    if (!this.conceals?.(event, key, 0, key.length)) this.notices!.publishFields(event, db, key, fields)
+    if (!this.conceals?.(event, db, key, 0, key.length)) this.notices!.publishFields(event, db, key, fields)
   }
 
   /** A further notification for a key whose change was already reported. */
@@ -347,6 +347,6 @@ export class KeyEvents {
   }
 
   private publish(event: string, db: number, buf: Uint8Array, off: number, len: number): void {
-    if (!this.conceals?.(event, buf, off, len)) this.notices!.publish(event, db, copyOf(buf, off, len))
+    if (!this.conceals?.(event, db, buf, off, len)) this.notices!.publish(event, db, copyOf(buf, off, len))
   }
 }

@@ -19,7 +19,7 @@ export type ImportRole = 'source' | 'reader' | 'writer'
 interface LeavingKeys {
   /** 0 if there are none. */
   readonly size: number
-  holds(buf: Uint8Array, off: number, len: number): boolean
+  holds(db: number, buf: Uint8Array, off: number, len: number): boolean
 }
 
 export class KeyspaceState {
@@ -98,6 +98,8 @@ export class KeyspaceState {
   readSample: ReadSample | null = null
   unsampledReads = 0
   leaving: LeavingKeys = { size: 0, holds: () => false }
+  /** Set by the keyspace; see `SlotTable.setHidden`. */
+  isSlotHidden: (slot: number) => boolean = () => false
   private readonly random: Random
 
   constructor(random: Random, bySlot = false) {

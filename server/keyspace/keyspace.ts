@@ -2,6 +2,7 @@
  * All databases of the server, and the flushed tables that are still to be freed. Emptying a database
  * replaces its table at once; the old one is freed in slices between requests.
  */
+import { slotOfDatabase } from '../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import { Arena } from '../memory/arena.ts'
@@ -18,6 +19,7 @@ import { ExpiryIndex } from './expiry/expiry-index.ts'
 import { FieldExpiryIndex } from './expiry/field-expiry-index.ts'
 import { KeyspaceState } from './keyspace-state.ts'
 import { Records } from './records.ts'
+import type { OneSlotTable } from './table/one-slot-table.ts'
 import { createTable, type SlotTable } from './table/slot-table.ts'
 import type { Table } from './table/table.ts'
 import { exchangeTypeIndexes } from './type-indexes.ts'
@@ -30,6 +32,8 @@ const FLUSH_AT_ONCE = 16
  */
 const FREE_AT_ONCE = 16
 const FREE_PER_SLICE = 64
+
+const NONE: readonly Database[] = []
 
 /** Contents of a flushed database, and the mean size of its keys in bytes. */
 type Discarded = { table: Table; expires: ExpiryIndex; timed: FieldExpiryIndex; keyBytes: number }
@@ -76,6 +80,8 @@ export class Keyspace {
   private readonly pins: Map<number, number>
   private readonly pinned: Map<number, { type: TypeNumber; bytes: number }>
   private pinnedBytes: number
+  /** In cluster mode: the databases other than 0. */
+  private readonly othersBySlot: Map<number, Database[]>
 
   constructor(count: number, random: Random, limits: Limits = defaultLimits, bySlot = false) {
     this.arena = new Arena()
@@ -107,6 +113,8 @@ export class Keyspace {
       db.replicaKeysWithExpire = new Set()
       this.databases.push(db)
     }
+    this.othersBySlot = Map.groupBy(bySlot ? this.databases.slice(1) : [], db => slotOfDatabase(db.index))
+    if (bySlot) this.state.isSlotHidden = slot => this.slots.hidden.has(slot)
   }
 
   /** A record that no table holds, for a value under construction. */
@@ -185,14 +193,27 @@ export class Keyspace {
     return keys
   }
 
-  /** In cluster mode: the table of the only database. A flush replaces it. */
+  /** In cluster mode: the table of database 0. A flush replaces it. */
   get slots(): SlotTable {
     return this.databases[0]!.table as SlotTable
   }
 
-  /** In cluster mode: the number of keys in a slot. */
+  /** In cluster mode: the number of keys in a slot, of all databases. */
   keysInSlot(slot: number): number {
-    return this.slots.counts.of(slot)
+    let keys = this.slots.counts.of(slot)
+    for (const db of this.othersBySlot.get(slot) ?? NONE) keys += db.table.count
+    return keys
+  }
+
+  /** In cluster mode: a database other than 0 that has keys in this slot. */
+  databaseInSlot(slot: number): Database | undefined {
+    return this.othersBySlot.get(slot)?.find(db => db.table.count > 0)
+  }
+
+  /** In cluster mode: up to `most` records that a database has in a slot, hidden or not. */
+  recordsInSlot({ index, table }: Database, slot: number, most: number): number[] {
+    if (index === 0) return this.slots.recordsOf(slot, most)
+    return slotOfDatabase(index) === slot ? (table as OneSlotTable).someRecords(most) : []
   }
 
   /** Empties a database that clients can see; returns the number of keys it had. */
@@ -211,11 +232,16 @@ export class Keyspace {
     db.replicaKeysWithExpire?.clear()
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
-    if (keys === 0 && overhead === 0) return 0
+    const hasSlots = this.state.bySlot && db.index === 0
+    // A migration sees by the new table that keys are gone, and FLUSHALL may be about to take those of others.
+    if ((hasSlots ? this.keys() : keys) === 0 && overhead === 0) return 0
     const live = this.arena.used - this.keptForReaders() - this.discardedBytes()
     const keyBytes = live / Math.max(this.keys(), 1)
     this.discarded.push({ table: db.table, expires: db.expires, timed: db.timedHashes, keyBytes })
-    db.table = createTable(this.arena, this.state.bySlot)
+    const hidden = hasSlots ? this.slots.hidden : []
+    db.table = createTable(this.arena, this.state, db.index)
+    // Other databases may still have keys in these slots.
+    for (const slot of hidden) this.slots.setHidden(slot, true)
     db.expires = new ExpiryIndex(this.records)
     db.timedHashes = new FieldExpiryIndex(this.records)
     db.avgTtl = 0

@@ -162,7 +162,7 @@ export class Migrations {
       server.dirty++
       const announce = (): void => server.keyspace.state.events.changed(index, key, 0, key.length, 'g', 'del')
       if (server.router === null) announce()
-      else server.router.openSlots.move(key, announce)
+      else server.router.openSlots.move(index, key, announce)
     }
     if (words.length > 0) engine.propagation.deleted(index, words, false)
   }
@@ -234,6 +234,7 @@ class Migration {
     const { asking, auth, replace, targetDb, parcels } = this.request
     const { target } = this
     if (auth !== null) this.ask(null, ['AUTH', ...auth])
+    if (asking && targetDb !== 0) this.ask(null, ['CLIENT', 'CAPA', 'databases'])
     if (target.db !== targetDb) this.ask(null, ['SELECT', String(targetDb)])
     target.db = targetDb
     const now = this.keeper.now()
@@ -248,7 +249,7 @@ class Migration {
     this.watch()
   }
 
-  /** `parcel` is null for AUTH and SELECT. */
+  /** `parcel` is null for what precedes the keys. */
   private ask(parcel: Parcel | null, words: Words): void {
     this.target.client.ask(words, reply => this.replied(parcel, reply))
   }

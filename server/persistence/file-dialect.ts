@@ -113,3 +113,6 @@ export function warnOfLacking(server: Server): void {
     server.logger.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
   }
 }
+
+/** The auxiliary field of a cluster node: each of its databases other than 0 is whole, and in one slot. */
+export const WHOLE_DATABASES = { name: 'holdfast-databases', value: 'whole' } as const

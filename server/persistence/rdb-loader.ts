@@ -25,7 +25,7 @@ import { type RdbHandler, RdbReader } from '../rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../rdb/read/value-codecs.ts'
 import { GRAPH_FIELD } from '../rdb/search/graph-field.ts'
 import { hasPassed } from '../values/has-passed.ts'
-import { triesLaterVersions } from './file-dialect.ts'
+import { triesLaterVersions, WHOLE_DATABASES } from './file-dialect.ts'
 import { clientOfFile, runInline } from './inline-commands.ts'
 import type { StreamPlace } from './rdb-start.ts'
 import { SkippedKeys } from './skipped-keys.ts'
@@ -239,6 +239,11 @@ export class RdbLoader implements RdbHandler {
         'databases',
         tooManyDatabases(this.databases.length),
       )
+    }
+    if (db !== 0 && this.server.inCluster && !this.auxiliary.has(WHOLE_DATABASES.name)) {
+      // Valkey 9 spreads such a database over all shards.
+      const why = `database ${db} is not from a cluster of Holdfast, which keeps it on one shard`
+      throw new RdbError(`${why}; bring it with "holdfast restore"`, this.reader.offset, 'databases')
     }
     this.db = this.databases[db]!
   }

@@ -27,6 +27,9 @@ export function targetOf(server: Server, peer: ReplicaPeer): Target {
 /** Why the replica could not load a full sync of the current data, or null. */
 export function syncRefusal(server: Server, peer: ReplicaPeer): string | null {
   if (peer.rdbOnly || peer.noData) return null
+  const other = server.keyspace.databases.find(({ index, table }) => index > 0 && table.count > 0)
+  if (server.inCluster && other !== undefined && !peer.knowsDatabases)
+    return `only Holdfast after 0.6.0 can hold database ${other.index} of a cluster`
   const target = targetOf(server, peer)
   const feature = lacking(target, featuresInUse(server.keyspace)).find(({ isEssential }) => isEssential)
   return feature === undefined ? null : `${target.name} cannot load ${feature.words}`

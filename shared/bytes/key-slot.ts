@@ -28,7 +28,22 @@ export function slotOfName(name: string): number {
   return keySlot(latin1Bytes(name), 0, name.length)
 }
 
-/** The slot of the key `buf[off, off + len)`. */
+/**
+ * A database other than 0 lives whole in one slot: that of the key which is its number. Files and backups
+ * rest on this. A node lets a client select such a database after `CLIENT CAPA databases`.
+ */
+export function slotOfDatabase(db: number): number {
+  return (DATABASE_SLOTS[db] ??= slotOfName(String(db)))
+}
+
+const DATABASE_SLOTS: number[] = []
+
+/** The slot of a key of any database. */
+export function slotOfKey(db: number, buf: Viewed, off = 0, len: number = buf.length): number {
+  return db === 0 ? keySlot(buf, off, len) : slotOfDatabase(db)
+}
+
+/** The slot of the key `buf[off, off + len)` of database 0. */
 export function keySlot(buf: Viewed, off: number, len: number): number {
   const { view } = buf
   const end = off + len

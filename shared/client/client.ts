@@ -54,6 +54,8 @@ export const clientState = {
   proxied: 67108864,
   /** A proxy learns the commands and the shards on it. */
   watchesShards: 134217728,
+  /** It knows that a cluster keeps each database other than 0 in one slot (CLIENT CAPA), and may select one. */
+  knowsDatabases: 268435456,
 } as const
 
 /** Bits of `Client.pausedFor`: why its connection is not read. */
@@ -73,6 +75,7 @@ export const SLOW_STATE = ~(
   clientState.noEvict |
   clientState.redirects |
   clientState.readsReplica |
+  clientState.knowsDatabases |
   clientState.importSource
 )
 

@@ -20,6 +20,8 @@ export interface Attachment {
   readonly deployment?: string | undefined
   /** In a cluster: the ID of the shard that the session belongs to. */
   readonly shard?: string | undefined
+  /** The proxy routes a database other than 0 to its slot. */
+  readonly knowsDatabases?: boolean | undefined
   /** Whoever knows it owns the session. Logs and files have only its hash. */
   readonly secret: string
   /** Stands for the session in the busy signal; 0 for none. */

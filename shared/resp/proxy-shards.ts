@@ -71,11 +71,24 @@ export const REDIRECT = '@redirect '
 
 const KEY_SHOWN = 100
 
+const USE_DATABASE = 'Use a database other than 0 (/1 in the URL), which lives on one shard'
+
+function shown(key: string): string {
+  return printable(key.slice(0, KEY_SHOWN)) + (key.length > KEY_SHOWN ? '...' : '')
+}
+
 /** @param keys two that are in different slots */
-export function crossSlotError(keys: readonly [string, string]): string {
-  const [a, b] = keys.map(key => printable(key.slice(0, KEY_SHOWN)) + (key.length > KEY_SHOWN ? '...' : ''))
+export function crossSlotError([a, b]: readonly [string, string]): string {
   return (
-    `CROSSSLOT The keys '${a}' and '${b}' are in different slots, so they cannot be used atomically. ` +
-    'Give them the same hash tag, as in {user:1}:name and {user:1}:cart'
+    `CROSSSLOT The keys '${shown(a)}' and '${shown(b)}' are in different slots, so they cannot be used ` +
+    `atomically. ${USE_DATABASE}, or give them the same hash tag, as in {user:1}:name and {user:1}:cart`
+  )
+}
+
+/** For a script, so without a code. */
+export function undeclaredKeyError(key: string): string {
+  return (
+    `Script attempted to access the key '${shown(key)}', which is not in the slot of a declared key. ` +
+    `${USE_DATABASE}, or pass the key in KEYS and give all keys the same hash tag`
   )
 }

@@ -12,7 +12,7 @@ import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 import { ask, askAll, type ClientContext, refuse, type Task } from './task.ts'
 
-export const SPAN_REMEDY = ", or give the proxy 'cross-shard-writes yes'"
+export const SPAN_REMEDY = ". For a cache, the proxy's 'cross-shard-writes yes' is enough"
 
 const INFO_SKIP_AFTER_MS = 1000
 const SCRIPT_SKIP_AFTER_MS = 5000

@@ -21,7 +21,7 @@ import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
 import { needsOnlyOneShard } from './info.ts'
 import type { Leg } from './leg.ts'
 import { Kind, kindOf } from './order.ts'
-import { ANY_SLOT, commonSlotOf, keysOf, slotOfKeys } from './routes.ts'
+import { ANY_SLOT, commonSlotOf, databaseSlotOf, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import type { SlotMap } from './slot-map.ts'
@@ -138,7 +138,7 @@ export class Router {
   private takeAsTask(entry: CommandEntry | null, args: Args): boolean {
     const { input, legs, output, shards } = this.ctx
     if (legs.inFlight > 0 || output.queue.length > 0) return false
-    const keys = this.transaction.isOpen ? 0 : gatheredKeys(entry, args)
+    const keys = this.transaction.isOpen || this.ctx.state.db !== 0 ? 0 : gatheredKeys(entry, args)
     const request = input.take()
     if (keys > 0) shards.gatherLimiter.enter(this.ctx, keys, () => wouldStall(shards.map, entry!, request))
     output.hold()
@@ -193,7 +193,7 @@ export class Router {
   }
 
   private slotOf(entry: CommandEntry | null, args: Args): number {
-    return this.needsTasks ? TASK : plainSlotOf(entry, args)
+    return this.needsTasks ? TASK : plainSlotOf(entry, args, this.ctx.state.db)
   }
 
   private get needsTasks(): boolean {
@@ -219,7 +219,7 @@ export class Router {
     if (isFinal(entry)) this.startOver(entry!, args)
     else if (this.isInSubscriberMode) yield* this.answerSubscriber(entry, args)
     else if (transaction.isOpen || entry?.route === 'transaction') yield* transaction.serve(entry, args)
-    else if (plainSlotOf(entry, args) === TASK) yield* this.special(entry!, args)
+    else if (plainSlotOf(entry, args, this.ctx.state.db) === TASK) yield* this.special(entry!, args)
     else yield* this.plain(entry, args)
     // CLIENT CACHING applies only to the next request or transaction.
     if (ctx.caching === caching && !transaction.isOpen) ctx.caching = null
@@ -239,7 +239,7 @@ export class Router {
       if (ctx.caching !== null) ctx.legs.send(leg, ctx.caching)
       return leg
     }
-    const { reply } = yield* ask(ctx, args, plainSlotOf(entry, args), prepare)
+    const { reply } = yield* ask(ctx, args, plainSlotOf(entry, args, this.ctx.state.db), prepare)
     if (!taskReplies.isStreaming) ctx.output.reply(reply)
   }
 
@@ -305,7 +305,10 @@ function wouldStall(map: SlotMap, entry: CommandEntry, args: Args): boolean {
 }
 
 /** The slot of a request by its route alone: a slot number, `ANY_SLOT` or `TASK`. */
-function plainSlotOf(entry: CommandEntry | null, args: Args): number {
+function plainSlotOf(entry: CommandEntry | null, args: Args, db: number): number {
+  if (entry?.route === 'transaction') return TASK
+  const home = databaseSlotOf(entry, db)
+  if (home !== undefined) return home
   switch (entry?.route ?? 'any') {
     case 'keys':
       return slotOfKeys(entry!, args)

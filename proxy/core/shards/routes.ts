@@ -1,5 +1,6 @@
 /** The servers' command table, as far as routing needs it, and the slots of requests. */
-import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
+import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
+import { slotOfArgument, usesDatabase } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
 import { CommandTable } from '../../../shared/command/table.ts'
@@ -41,6 +42,12 @@ export class Routes {
     // Even a malformed EXEC ends a transaction.
     return entry?.takes(args.argc) || entry?.name === 'exec' ? entry : null
   }
+}
+
+/** The slot of a database other than 0, if the request is about that; otherwise undefined. */
+export function databaseSlotOf(entry: CommandEntry | null, db: number): number | undefined {
+  if (db === 0 || entry === null || entry.route === 'node' || !usesDatabase(entry)) return undefined
+  return slotOfDatabase(db)
 }
 
 /**

@@ -3,10 +3,9 @@ import type { CommandEntry } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 
 /** Whether the command may be part of a transaction on any shard. */
-export function fitsAnySlot({ name, route }: CommandEntry, args: Args): boolean {
-  // SELECT is allowed only for database 0. A server would queue any other, fail it during EXEC, and run the
-  // rest of the transaction in database 0.
-  return /^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === 0)
+export function fitsAnySlot({ name, route }: CommandEntry, args: Args, db = 0): boolean {
+  // SELECT of another database would change the slot of the requests that follow it.
+  return /^(transaction|any|first|used)/.test(route!) || (name === 'select' && args.integer(1) === db)
 }
 
 /**

@@ -13,10 +13,10 @@ import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { ANY_SLOT, keysOf } from './routes.ts'
+import { ANY_SLOT, databaseSlotOf, keysOf } from './routes.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import { loadScripts, MULTI, type Queued, runSpanning } from './spanning.ts'
-import { ask, type ClientContext, refusal, refuse, type Task, wordsOf } from './task.ts'
+import { ask, type ClientContext, refusal, refuse, type Task } from './task.ts'
 import { decidesSlot, fitsAnySlot } from './transaction-commands.ts'
 
 const DISCARD = Args.of('DISCARD')
@@ -90,14 +90,15 @@ export class Transaction {
     if (this.hasWatchMoved && this.watch !== null) this.watch.leg = null
     this.hasWatchMoved = false
     if (this.isOpen || entry!.name === 'multi') return this.advance(entry, args)
-    return entry!.name === 'watch' ? this.watchKeys(args) : this.answerOutside(entry!, args)
+    return entry!.name === 'watch' ? this.watchKeys(entry!, args) : this.answerOutside(entry!, args)
   }
 
-  private *watchKeys(args: Args): Task {
+  private *watchKeys(entry: CommandEntry, args: Args): Task {
     const { ctx, watch } = this
-    const place = watch?.place ?? { slot: slotOfArgument(args, 1), key: args.text(1) }
-    const other = wordsOf(args).find((_, i) => i > 0 && slotOfArgument(args, i) !== place.slot)
-    if (other !== undefined) return yield* refuse(ctx, crossSlotError([place.key, other]))
+    const places = this.placesOf(entry, args)
+    const place = watch?.place ?? places[0]!
+    const other = places.find(({ slot }) => slot !== place.slot)
+    if (other !== undefined) return yield* refuse(ctx, crossSlotError([place.key, other.key]))
     const { leg, reply } = yield* ask(ctx, args, place.slot)
     if (!isErrorReply(reply)) {
       // If the slot has moved since an earlier WATCH, those keys are no longer watched, and EXEC must abort.
@@ -215,19 +216,29 @@ export class Transaction {
    */
   private objection(entry: CommandEntry, args: Args): string | null {
     const { name, route } = entry
-    if (fitsAnySlot(entry, args)) return null
-    if (!decidesSlot(entry))
+    const { db } = this.ctx.state
+    const isOfDatabase = databaseSlotOf(entry, db) !== undefined
+    if (!isOfDatabase && fitsAnySlot(entry, args, db)) return null
+    if (!isOfDatabase && !decidesSlot(entry))
       return `ERR '${name}' cannot be part of a transaction, which runs on one of the shards`
-    const places = keysOf(entry, args).map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))
+    const places = this.placesOf(entry, args)
     const [first] = places
     const apart = route!.startsWith('split') ? undefined : places.find(({ slot }) => slot !== first!.slot)
     if (apart !== undefined) return crossSlotError([first!.key, apart.key])
     this.place ??= first ?? null
     const other = places.find(({ slot }) => slot !== this.place!.slot)
     if (other === undefined) return null
-    this.isSpanning = this.ctx.shards.spansShards && this.watch === null
+    const maySpan = this.watch === null && db === 0
+    this.isSpanning = this.ctx.shards.spansShards && maySpan
     if (this.isSpanning) return null
-    return crossSlotError([this.place!.key, other.key]) + (this.watch === null ? SPAN_REMEDY : '')
+    return crossSlotError([this.place!.key, other.key]) + (maySpan ? SPAN_REMEDY : '')
+  }
+
+  private placesOf(entry: CommandEntry, args: Args): Place[] {
+    const keys = keysOf(entry, args)
+    const slot = databaseSlotOf(entry, this.ctx.state.db)
+    if (slot !== undefined) return [{ slot, key: args.text(keys[0] ?? 0) }]
+    return keys.map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { Call, isErrorReply, type Prelude } from './call.ts'
 import type { Leg } from './leg.ts'
 import type { Legs } from './legs.ts'
-import { commonSlotOf } from './routes.ts'
+import { commonSlotOf, databaseSlotOf } from './routes.ts'
 import type { ClientContext } from './task.ts'
 
 /** A larger one takes long enough for a round trip of its own. */
@@ -29,7 +29,7 @@ export class WholeTransaction implements Prelude {
   }
 
   /** Takes it from the input, which is at its MULTI. If it is of another kind, the input stays as it is. */
-  static take({ input, shards }: ClientContext): WholeTransaction | null {
+  static take({ input, shards, state }: ClientContext): WholeTransaction | null {
     const requests = [input.take()]
     let slot = -1
     let bytes = 0
@@ -39,7 +39,7 @@ export class WholeTransaction implements Prelude {
         requests.push(input.take())
         return new WholeTransaction(requests, slot)
       }
-      const own = isQueuedByKeys(entry) ? commonSlotOf(entry, args) : -1
+      const own = isQueuedByKeys(entry) ? (databaseSlotOf(entry, state.db) ?? commonSlotOf(entry, args)) : -1
       bytes += args.extent()
       if (own < 0 || (slot >= 0 && own !== slot) || bytes > BYTES_MAX) break
       slot = own

@@ -4,13 +4,14 @@
  * wait, the target gets the rest, and the slots are offered (`offer.ts`). Until then a failure changes
  * nothing here. `import.ts` has the protocol.
  */
+import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { copyOf } from '../../../shared/bytes/text.ts'
 import { Snapshot } from '../../keyspace/snapshot/snapshot.ts'
 import { type ClusterNode, NodeFlag } from '../cluster-node.ts'
 import type { Move } from '../core/ownership/slot-commit.ts'
 import { formatRanges } from '../slot-ranges.ts'
 import type { CommandStream, MigrationParts } from './job.ts'
-import { LogFilter } from './log-filter.ts'
+import { announceDatabases, LogFilter } from './log-filter.ts'
 import { writeMarker } from './marker.ts'
 import { SlotOffer } from './offer.ts'
 import { SafePoint } from './safe-point.ts'
@@ -152,7 +153,9 @@ export class SlotExport extends SlotOffer {
     }
     this.stream = commandStream(queue, this.takesChunks ? this.name : null)
     this.log = new LogFilter(engine, this.members)
-    this.snapshot = new Snapshot(keyspace, this.stream.form, 'noeviction')
+    const databases = keyspace.databases.filter(({ index }) => index === 0 || this.has(slotOfDatabase(index)))
+    if (databases.some(({ index, table }) => index > 0 && table.count > 0)) announceDatabases(this.stream)
+    this.snapshot = new Snapshot(keyspace, this.stream.form, 'noeviction', null, databases)
     keyspace.slots.narrowSnapshot(this.members)
     this.enter('snapshotting')
     return true

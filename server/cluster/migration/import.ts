@@ -14,7 +14,8 @@
  * error, and the loss of the connection, deletes what was imported.
  *
  * A transaction is logged as one, because a replica or a file may be left with only the start of our log. It
- * comes between `SELECT 0 MULTI` and `SELECT 0 EXEC`: earlier releases refuse MULTI, and skip any SELECT.
+ * comes between `SELECT 0 MULTI` and `SELECT 0 EXEC`: earlier releases refuse MULTI, and skip any SELECT. They
+ * would take every key for one of database 0, so `DATABASES`, which they refuse too, precedes the others.
  */
 
 import { withView } from '../../../shared/bytes/view.ts'
@@ -43,6 +44,9 @@ export class SlotImport extends SlotAcceptance {
   private readonly applier: Client
   /** The commands of a transaction whose end has not arrived. */
   private queue: Queued[] | null = null
+  /** The database of each of them, and that which the stream has selected. */
+  private readonly queuedIn: number[] = []
+  private db = 0
 
   constructor(
     parts: MigrationParts,
@@ -123,15 +127,14 @@ export class SlotImport extends SlotAcceptance {
 
   private receive(logged: Args): string | null {
     const args = unwrapOptional(logged)
-    if (args.is(0, 'SELECT')) {
-      if (args.argc === 3 && args.is(2, 'MULTI')) this.queue ??= []
-      return args.argc === 3 && args.is(2, 'EXEC') ? this.applyQueue() : null
-    }
+    if (args.is(0, 'DATABASES')) return null
+    if (args.is(0, 'SELECT')) return this.select(args)
     const entry = this.parts.engine.find(args)
     if (entry === null) return `Unknown command '${args.text(0, 64)}'`
-    if (this.queue === null) return this.apply(entry, args, logged)
+    if (this.queue === null) return this.apply(entry, args, logged, this.db)
     try {
       pushCopy(this.queue, entry, logged)
+      this.queuedIn.push(this.db)
       return null
     } catch (error) {
       if (isLackOfRoom(error)) return DOES_NOT_FIT
@@ -139,14 +142,25 @@ export class SlotImport extends SlotAcceptance {
     }
   }
 
+  private select(args: Args): string | null {
+    if (args.argc === 3 && args.is(2, 'MULTI')) this.queue ??= []
+    if (args.argc !== 2) return args.argc === 3 && args.is(2, 'EXEC') ? this.applyQueue() : null
+    this.db = args.integer(1)
+    const exists = this.parts.engine.server.keyspace.databases[this.db] !== undefined
+    return exists
+      ? null
+      : `Database ${args.text(1, 20)} is beyond those that its directive 'databases' allows`
+  }
+
   private applyQueue(): string | null {
     const { propagation } = this.parts.engine
     const queue = this.queue ?? []
+    const databases = this.queuedIn.splice(0)
     this.queue = null
     propagation.begin()
     try {
-      for (const { entry, args } of queue) {
-        const error = this.apply(entry, unwrapOptional(args), args)
+      for (const [i, { entry, args }] of queue.entries()) {
+        const error = this.apply(entry, unwrapOptional(args), args, databases[i]!)
         if (error !== null) return error
       }
       return null
@@ -155,14 +169,15 @@ export class SlotImport extends SlotAcceptance {
     }
   }
 
-  private apply(entry: CommandEntry, args: Args, logged: Args): string | null {
+  private apply(entry: CommandEntry, args: Args, logged: Args, db: number): string | null {
     const { engine, gates } = this.parts
     const { reply, keyspace } = engine.server
+    this.applier.db = db
     const refusal = arityError(entry, args) ?? gates.checks.permission(this.client, entry, args)
     if (refusal !== null) return refusal
     const unknown = CHUNK_COMMANDS.includes(entry.name) ? this.parts.chunkRefusal() : null
     if (unknown !== null) return unknown
-    const slot = (entry.flags & flagBit.write) === 0 ? -1 : slotOfRequest(entry, args)
+    const slot = (entry.flags & flagBit.write) === 0 ? -1 : slotOfRequest(entry, args, db)
     if (slot < 0 || !this.has(slot)) return `'${entry.name}' is no write to the slots that are imported`
     keyspace.slots.expected = slot
     const before = reply.errors
@@ -175,7 +190,7 @@ export class SlotImport extends SlotAcceptance {
     }
     if (reply.errors !== before) return `'${entry.name}' has failed: ${reply.lastError}`
     engine.server.confirmation.commit.changes?.add(entry, args)
-    engine.propagation.write(0, logged)
+    engine.propagation.write(db, logged)
     return null
   }
 

@@ -10,9 +10,16 @@ import { unwrapOptional } from '../../log/optional-commands.ts'
 import type { CommandStream } from './job.ts'
 
 const STEP_BYTES = 16 * 1024
-/** See `import.ts`. */
-const MULTI = withView(encodeRequest(['SELECT', '0', 'MULTI']))
-const EXEC = withView(encodeRequest(['SELECT', '0', 'EXEC']))
+
+/** Must precede the first key of a database other than 0; see `import.ts`. */
+export function announceDatabases(stream: CommandStream): void {
+  send(stream, 'DATABASES')
+}
+
+function send(stream: CommandStream, ...words: string[]): void {
+  const bytes = withView(encodeRequest(words))
+  stream.raw(bytes, 0, bytes.length)
+}
 
 export class LogFilter implements LogReader {
   offset: number
@@ -21,6 +28,9 @@ export class LogFilter implements LogReader {
   private readonly parser = new RequestParser()
   /** A transaction is `begun` in the stream with its first command for our slots. */
   private transaction: 'none' | 'read' | 'begun' = 'none'
+  /** The database that the log is in, and the one that we have selected in the stream; -1 for none. */
+  private db: number
+  private selected = -1
 
   /** Begins at the end of the log, which is written from now on. `members` has a 1 for each slot. */
   constructor(engine: Engine, members: Uint8Array) {
@@ -29,6 +39,7 @@ export class LogFilter implements LogReader {
     this.members = members
     this.parser.maxBulk = LOGGED_BULK_MAX
     this.offset = log.end
+    this.db = log.selected
     log.addReader(this)
     log.mode({ exports: log.exports + 1 })
   }
@@ -53,18 +64,22 @@ export class LogFilter implements LogReader {
       const args = unwrapOptional(parser.args)
       if (args.is(0, 'MULTI')) this.transaction = 'read'
       else if (args.is(0, 'EXEC')) {
-        if (this.isInTransaction) stream.raw(EXEC, 0, EXEC.length)
+        if (this.isInTransaction) send(stream, 'SELECT', '0', 'EXEC')
         this.transaction = 'none'
-      }
+      } else if (args.is(0, 'SELECT')) this.db = args.integer(1)
       const entry = engine.find(args)
       if (entry === null && !FRAMING.test(args.text(0))) return false
       if (entry === null || (entry.flags & flagBit.write) === 0) continue
-      const slot = slotOfRequest(entry, args)
+      const slot = slotOfRequest(entry, args, this.db)
       if (slot === CROSS_SLOT) return false
       if (slot < 0 || this.members[slot] !== 1) continue
       if (this.transaction === 'read') {
-        stream.raw(MULTI, 0, MULTI.length)
+        send(stream, 'SELECT', '0', 'MULTI')
         this.transaction = 'begun'
+      }
+      if (this.selected !== this.db) {
+        if (this.db !== 0) announceDatabases(stream)
+        send(stream, 'SELECT', String((this.selected = this.db)))
       }
       stream.raw(buf, start, end - start)
     }

@@ -7,9 +7,10 @@
  * role and the generation of its sync set, which an accepted loss raises:
  *
  *   <slot>           The target has got a key of it. At the source this note is a `SourceState` instead.
- *   <slot> <digest>  A client has written or deleted the key with that digest.
+ *   <slot> <digest>  A client has written or deleted the key with that digest. The number of a database
+ *                    other than 0 follows.
  */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
 import type { KeyCopies, Yielding } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
@@ -66,14 +67,14 @@ export class OpenSlots implements KeyCopies {
     if (this.syncSet.governs && !this.has(name, role)) this.server.metadata.set(KIND, name, this.noteOf(role))
   }
 
-  private readonly written = (buf: Uint8Array, off: number, len: number): void => {
+  private readonly written = (db: number, buf: Uint8Array, off: number, len: number): void => {
     const { server, topology } = this
     const { isReplica, loading } = server.keyspace.state
-    const slot = keySlot(buf, off, len)
+    const slot = slotOfKey(db, buf, off, len)
     if (isReplica || loading || !topology.isOpen(slot)) return
     const role = topology.migrating.has(slot) ? 'source' : 'target'
     if (role === 'target') this.note(String(slot), role)
-    if (!this.isMoving) this.note(nameOf(buf.subarray(off, off + len)), role)
+    if (!this.isMoving) this.note(nameOf(db, buf.subarray(off, off + len)), role)
   }
 
   // At the target -------------------------------------------------------------------------------------------
@@ -84,11 +85,11 @@ export class OpenSlots implements KeyCopies {
     return slots.sort((a, b) => a - b)
   }
 
-  wasWritten(key: Uint8Array): boolean {
-    return this.topology.importing.has(keySlot(key, 0, key.length)) && this.has(nameOf(key), 'target')
+  wasWritten(db: number, key: Uint8Array): boolean {
+    return this.topology.importing.has(slotOfKey(db, key)) && this.has(nameOf(db, key), 'target')
   }
 
-  move(key: Uint8Array, change: () => void): void {
+  move(db: number, key: Uint8Array, change: () => void): void {
     const { metadata } = this.server
     this.isMoving = true
     try {
@@ -97,7 +98,7 @@ export class OpenSlots implements KeyCopies {
       this.isMoving = false
     }
     // A key that has been sent back may come again with later writes.
-    if (metadata.count(KIND) > 0) metadata.delete(KIND, nameOf(key))
+    if (metadata.count(KIND) > 0) metadata.delete(KIND, nameOf(db, key))
   }
 
   // At the source -------------------------------------------------------------------------------------------
@@ -112,9 +113,9 @@ export class OpenSlots implements KeyCopies {
     return this.doubted.has(slot) || (this.topology.migrating.has(slot) && this.stateOf(slot) === 'doubted')
   }
 
-  yieldsTo(key: Uint8Array): Yielding {
-    if (!this.isInDoubt(keySlot(key, 0, key.length))) return 'nothing'
-    return this.server.metadata.get(KIND, nameOf(key))?.startsWith('source') ? 'a write' : 'any copy'
+  yieldsTo(db: number, key: Uint8Array): Yielding {
+    if (!this.isInDoubt(slotOfKey(db, key))) return 'nothing'
+    return this.server.metadata.get(KIND, nameOf(db, key))?.startsWith('source') ? 'a write' : 'any copy'
   }
 
   setSlot(slot: number, change: () => void): void {
@@ -168,8 +169,8 @@ export class OpenSlots implements KeyCopies {
   }
 }
 
-function nameOf(key: Uint8Array): string {
+function nameOf(db: number, key: Uint8Array): string {
   const digest = Buffer.alloc(20)
   sha1Into(digest, 0, key)
-  return `${keySlot(key, 0, key.length)} ${digest.toString('hex')}`
+  return `${slotOfKey(db, key)} ${digest.toString('hex')}${db === 0 ? '' : ` ${db}`}`
 }

@@ -3,12 +3,12 @@
  * the engine's short path; `route` makes the whole decision, in Redis's order, on the long one.
  */
 
-import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT, slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
-import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
+import { routedCursor, slotOfArgument, usesDatabase } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import { crossSlotError, undeclaredKeyError } from '../../../shared/resp/proxy-shards.ts'
 import {
   CROSS_SLOT,
   declaredSlot,
@@ -35,6 +35,8 @@ const clusterErrors = {
   notServed: 'CLUSTERDOWN Hash slot not served',
 } as const
 
+const FIXED_DATABASE = 'A transaction or script cannot change the database in cluster mode'
+
 const { asked, master, multi, readsReplica } = clientState
 
 export class SlotRouter implements Router {
@@ -53,8 +55,8 @@ export class SlotRouter implements Router {
     this.slot = NO_SLOT
   }
 
-  serves(entry: CommandEntry, args: Args): boolean {
-    const slot = slotOfRequest(entry, args)
+  serves(entry: CommandEntry, args: Args, db: number): boolean {
+    const slot = slotOfRequest(entry, args, db)
     if (slot < 0) return slot === NO_SLOT
     const { topology, server } = this
     server.keyspace.slots.expected = slot
@@ -64,11 +66,12 @@ export class SlotRouter implements Router {
   route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null {
     this.slot = NO_SLOT
     if (client.has(master)) return null
+    if (client.has(multi) && changesDatabase(client, entry, args)) return `ERR ${FIXED_DATABASE}`
     const requests = (entry.name === 'exec' ? client.queue : null) ?? [{ entry, args }]
     const { topology } = this
     let slot = NO_SLOT
     for (const request of requests) {
-      const own = slotOfRequest(request.entry, request.args)
+      const own = slotOfRequest(request.entry, request.args, client.db)
       if (own === NO_SLOT || own === slot) continue
       if (slot !== NO_SLOT) return crossSlot(client, requests)
       slot = own === CROSS_SLOT ? firstSlot(request) : own
@@ -92,6 +95,12 @@ export class SlotRouter implements Router {
     // MIGRATE moves what is here, and can move keys back.
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
     const holder = topology.strayHolders.get(slot)?.find(node => node.shardId !== target?.shardId)
+    if (here && client.db !== 0 && !channels) {
+      // Scripts and transactions use keys that they do not name, so a database is served only while it is whole.
+      if (holder !== undefined) return strayed(whereIs(holder))
+      if (this.openSlots.isInDoubt(slot)) return strayed(whereIs(topology.myself))
+      return target === undefined ? null : clusterErrors.moving
+    }
     // RESTORE-ASKING may be bringing that very key.
     if (here && holder !== undefined && (flags & flagBit.asking) === 0 && this.presence(requests).missing)
       return strayed(whereIs(holder))
@@ -108,7 +117,10 @@ export class SlotRouter implements Router {
       this.server.confirmation.commit.showsAll(client)
       return present ? clusterErrors.tryAgain : this.redirect('ASK', slot, target, client)
     }
-    if (importing && (client.has(asked) || (flags & flagBit.asking) !== 0)) {
+    if (
+      importing &&
+      ((client.has(asked) && (client.db === 0 || channels)) || (flags & flagBit.asking) !== 0)
+    ) {
       const { missing, several } = this.presence(requests)
       return missing && several ? clusterErrors.tryAgain : null
     }
@@ -147,10 +159,12 @@ export class SlotRouter implements Router {
    */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null {
     if (client.has(master)) return null
-    if (client.link?.isRouted && (entry.route === 'cursor' || entry.route?.startsWith('slots:')))
-      return `Script attempted to run '${entry.name}', which would cover only one of the shards`
+    if (changesDatabase(client, entry, args)) return FIXED_DATABASE
+    const confinement = client.link?.isRouted ? confined(client, entry, args, script) : null
+    if (confinement !== null) return confinement
     const error = this.route(client, entry, args, entry.flags)
     if (error !== null) return inScript(error, entry)
+    if (client.db !== 0 && usesDatabase(entry)) return null
     if (!script.oneSlot || this.slot === NO_SLOT) return null
     if (script.slot === NO_SLOT) script.slot = declaredSlot(script.request)
     if (script.slot === NO_SLOT) script.slot = this.slot
@@ -212,9 +226,25 @@ export class SlotRouter implements Router {
   }
 }
 
+/** It has been routed by the database in which it began. */
+function changesDatabase(client: Client, { name }: CommandEntry, args: Args): boolean {
+  return name === 'select' && client.has(clientState.knowsDatabases) && args.integer(1) !== client.db
+}
+
+/** The error for a call of a script whose outcome would depend on the shard to which a proxy has sent it. */
+function confined(client: Client, entry: CommandEntry, args: Args, { request }: RoutedScript): string | null {
+  if (client.db !== 0 && usesDatabase(entry)) return null
+  if (entry.route === 'cursor' || entry.route?.startsWith('slots:'))
+    return `Script attempted to run '${entry.name}', which would cover only one of the shards`
+  const slot = client.db === 0 ? declaredSlot(request) : slotOfDatabase(client.db)
+  const { at, count } = routedArguments(entry, args)
+  const other = at.subarray(0, count).find(i => slotOfArgument(args, i) !== slot)
+  return other === undefined ? null : undeclaredKeyError(args.text(other))
+}
+
 /** The client of a proxy may not know of slots. */
 function crossSlot(client: Client, requests: readonly Queued[]): string {
-  if (!client.link?.isRouted) return clusterErrors.crossSlot
+  if (!client.link?.isRouted || client.db !== 0) return clusterErrors.crossSlot
   const bySlot = new Map<number, string>()
   for (const { entry, args } of requests) {
     const { at, count } = routedArguments(entry, args)

@@ -1,5 +1,5 @@
 /** The data side of a cluster node. It exists before the engine, which is handed its router. */
-import { slotOfName } from '../../../shared/bytes/key-slot.ts'
+import { slotOfKey, slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
@@ -36,7 +36,9 @@ export class Routing {
 function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): void {
   const { pubsub, clients } = server
   const { topology } = router
-  keyWaits.refuse((client, entry, key) => router.routeBlocked(client, entry, slotOfName(key)))
+  keyWaits.refuse((client, entry, key) =>
+    router.routeBlocked(client, entry, slotOfKey(client.db, latin1Bytes(key))),
+  )
   for (const [channel, subscribers] of pubsub.shardChannelNames()) {
     const slot = slotOfName(channel)
     if (topology.isOfOurShard(slot) || topology.importing.has(slot)) continue

@@ -138,11 +138,11 @@ export class SlotStats implements SlotMeter {
 function usageOf(client: Client, entry: CommandEntry, args: Args): Usage {
   const isInline = args.end === 0 && args === client.parser.args
   const bytesIn = isInline ? args.extent() + args.argc + 1 : encodedSize(args)
-  const usage = { slot: slotOfRequest(entry, args), usec: 0, bytesIn, bytesOut: 0 }
+  const usage = { slot: slotOfRequest(entry, args, client.db), usec: 0, bytesIn, bytesOut: 0 }
   if (entry.name !== 'exec' || client.queue === null) return usage
   usage.bytesIn += MULTI_BYTES
   for (const queued of client.queue) {
-    if (usage.slot === NO_SLOT) usage.slot = slotOfRequest(queued.entry, queued.args)
+    if (usage.slot === NO_SLOT) usage.slot = slotOfRequest(queued.entry, queued.args, client.db)
     usage.bytesIn += encodedSize(queued.args)
   }
   return usage

@@ -13,6 +13,13 @@ function beingMoved(slot: number): string {
   return `ERR Slot ${slot} is being moved by CLUSTER MIGRATESLOTS.`
 }
 
+/** A tool that knows only database 0 would give the slot away without the keys of the other databases. */
+export function keyByKeyRefusal({ client, server }: NodeContext, slot: number): string | null {
+  const db = server.keyspace.databaseInSlot(slot)
+  if (db === undefined || client.has(clientState.knowsDatabases)) return null
+  return `ERR Slot ${slot} holds database ${db.index}, which this client would leave behind. Use "holdfast cluster"`
+}
+
 /** `width`: the number of arguments for a range. */
 export function assign(
   ctx: NodeContext,
@@ -59,6 +66,8 @@ export function setSlot(ctx: NodeContext, args: Args, cluster: Cluster): void {
     if (readTimeoutMs(ctx, args, argc + 1) < 0) return
   }
   if (ctx.node.slotMigrations!.holds(slot)) return reply.error(beingMoved(slot))
+  const refusal = args.is(3, 'MIGRATING') ? keyByKeyRefusal(ctx, slot) : null
+  if (refusal !== null) return reply.error(refusal)
   ctx.server.router!.openSlots.setSlot(slot, () => changeSlot(ctx, args, argc, cluster, slot))
 }
 

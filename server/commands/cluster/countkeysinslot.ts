@@ -10,7 +10,7 @@ export const countkeysinslot = command<ServerContext>({
   group: 'cluster',
   since: '3.0.0',
   arity: 3,
-  summary: 'Counts the keys that this node holds in a slot.',
+  summary: 'Counts the keys that this node holds in a slot, in all databases.',
   complexity: 'O(1)',
   syntax: 'slot:integer',
   flags: ['stale'],

@@ -3,17 +3,18 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { command } from '../../../shared/command/command.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
 import { WITHHELD } from '../../engine/damage.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { visibleRecords } from '../keys/keys.ts'
+import { keyByKeyRefusal } from './assign-slots.ts'
 import { clusterDisabled } from './disabled.ts'
 
-export const getkeysinslot = command<ServerContext>({
+export const getkeysinslot = command<NodeContext>({
   name: 'GETKEYSINSLOT',
   group: 'cluster',
   since: '3.0.0',
   arity: 4,
-  summary: 'Lists up to `count` keys that this node holds in a slot.',
+  summary: 'Lists up to `count` keys of the selected database that this node holds in a slot.',
   complexity: 'O(N) for N keys listed.',
   syntax: 'slot:integer count:integer',
   flags: ['stale'],
@@ -27,8 +28,11 @@ export const getkeysinslot = command<ServerContext>({
     if (slot === null || count === null) return reply.error(errors.notInteger)
     if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
     server.confirmation.commit.showsAll(ctx.client)
-    const { slots, records } = server.keyspace
-    const refs = slots.recordsOf(Number(slot), Number(count))
+    const isLeaving = ctx.node.cluster!.topology.migrating.has(Number(slot))
+    const refusal = isLeaving ? keyByKeyRefusal(ctx, Number(slot)) : null
+    if (refusal !== null) return reply.error(refusal)
+    const { records } = server.keyspace
+    const refs = server.keyspace.recordsInSlot(ctx.db, Number(slot), Number(count))
     const isVisible = visibleRecords(ctx)
     // A tool that moves a slot takes a shorter list for all that is left, and the slot's other keys are lost.
     if (isVisible !== null && !refs.every(isVisible))

@@ -161,6 +161,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   node.replication.wiring.engine.backpressure.budget.proxyAttached()
   client.link = link
   client.set(clientState.proxied)
+  if (wish.knowsDatabases === true) client.set(clientState.knowsDatabases)
   // It has been logged in, so the limit on the output to strangers does not apply.
   if (replies.length > 0) client.everAuthenticated = true
   if (setId !== '') links.announce()

@@ -31,7 +31,7 @@ export const copy = command<ServerContext>({
     for (let i = 3; i < args.argc; i++) {
       if (args.is(i, 'REPLACE')) replace = true
       else if (args.is(i, 'DB') && i + 1 < args.argc) {
-        if (ctx.server.inCluster && args.integer(i + 1) > 0) {
+        if (ctx.server.inCluster && args.integer(i + 1) >= 0 && args.integer(i + 1) !== db.index) {
           return reply.error('ERR Copying to another database is not allowed in cluster mode')
         }
         const named = databaseArgument(ctx, args, ++i)

@@ -119,7 +119,8 @@ function pack(
       key: args.bytes(i),
       payload: dumpValue(values, db, compression, fileTarget(server)),
       expireAt: db.records.expireAt,
-      yieldsTo: copy || server.router === null ? 'nothing' : server.router.openSlots.yieldsTo(args.view(i)),
+      yieldsTo:
+        copy || server.router === null ? 'nothing' : server.router.openSlots.yieldsTo(db.index, args.view(i)),
     })
   }
   return parcels

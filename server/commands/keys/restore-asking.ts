@@ -17,8 +17,8 @@ export const restoreAsking = command<NodeContext>({
     const { isReplica, loading } = ctx.server.keyspace.state
     if (copies === undefined || isReplica || loading) restore.run!(ctx, args)
     // Only the source can know that its copy is the older one.
-    else if (copies.wasWritten(args.view(1))) ctx.reply.error(conflict(args.text(1)))
-    else copies.move(args.view(1), () => restore.run!(ctx, args))
+    else if (copies.wasWritten(ctx.db.index, args.view(1))) ctx.reply.error(conflict(args.text(1)))
+    else copies.move(ctx.db.index, args.view(1), () => restore.run!(ctx, args))
   },
 })
 

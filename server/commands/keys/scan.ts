@@ -33,9 +33,11 @@ export const scan = command<ServerContext>({
     const options = readScanOptions(ctx, args, 2, 'TYPE')
     if (options === null) return
     const found = new Places()
-    const next = ctx.client.link?.isRouted
-      ? gatherSlots(ctx, routedCursor(args), options.count, found)
-      : gatherScan(ctx, cursor, options.count, found, (at, emit) => db.table.scan(at, emit), state.bySlot)
+    const bySlot = state.bySlot && db.index === 0
+    const next =
+      bySlot && ctx.client.link?.isRouted
+        ? gatherSlots(ctx, routedCursor(args), options.count, found)
+        : gatherScan(ctx, cursor, options.count, found, (at, emit) => db.table.scan(at, emit), bySlot)
     const expired: number[] = []
     const { pattern } = options
     const off = args.off[pattern]!

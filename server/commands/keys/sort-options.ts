@@ -72,8 +72,8 @@ function readsAllKeys({ client, server }: ServerContext, args: Args): boolean {
 }
 
 /** In a cluster a pattern must stay in the slot of the sorted key. A file may be from a standalone server. */
-function leavesSlot({ server }: ServerContext, args: Args, pattern: SortPattern): boolean {
-  return server.inCluster && !server.loading && !pattern.staysIn(slotOfArgument(args, 1))
+function leavesSlot({ db, server }: ServerContext, args: Args, pattern: SortPattern): boolean {
+  return server.inCluster && db.index === 0 && !server.loading && !pattern.staysIn(slotOfArgument(args, 1))
 }
 
 function notInCluster(option: string): string {

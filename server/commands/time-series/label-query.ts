@@ -41,9 +41,9 @@ export function runLabelQuery(ctx: NodeContext, name: string, args: Args, query:
   })
 }
 
-function isAlone({ node }: NodeContext): boolean {
+function isAlone({ db, node }: NodeContext): boolean {
   const topology = node.routing?.router.topology
-  if (topology === undefined) return true
+  if (topology === undefined || db.index !== 0) return true
   return topology.migrating.size === 0 && topology.ranges().every(({ first }) => topology.isOfOurShard(first))
 }
 

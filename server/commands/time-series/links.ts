@@ -33,7 +33,8 @@ function otherEnd(ctx: Reader, key: string, other: string, to: 'read' | 'write')
   const { db, server } = ctx
   const name = latin1Bytes(other)
   // A file of a standalone server may have a rule between slots.
-  if (other === key || (server.inCluster && slotOfName(other) !== slotOfName(key))) return null
+  if (other === key || (server.inCluster && db.index === 0 && slotOfName(other) !== slotOfName(key)))
+    return null
   // The request does not name this key, so quorum writes would not know that the reply depends on it.
   if (to === 'read') server.confirmation.commit.showsAll(ctx.client)
   const ref = to === 'read' ? db.peekKey(name, 0, name.length) : db.writeKey(name, 0, name.length)

@@ -15,7 +15,7 @@ export class Matching {
 
   constructor(reader: Reader, matchers: readonly Matcher[], includes: (key: string) => boolean) {
     const { db, server } = reader
-    const hidden = server.inCluster ? server.keyspace.slots.hidden : null
+    const hidden = server.inCluster && db.index === 0 ? server.keyspace.slots.hidden : null
     const found = db.typeIndexes?.labels.find(matchers) ?? []
     const all = Args.ofList(found)
     const { buf, off, len } = all

@@ -86,7 +86,7 @@ export const cluster = [
     kind: integer(1),
     default: '1',
     ...IMMUTABLE,
-    ignored: 'a cluster has one database',
+    ignored: "'databases' counts in a cluster too",
   }),
   ofCluster('cluster-compatibility-sample-ratio', integer(0, 100), '0', {
     ignored: 'requests are not sampled for their slots',

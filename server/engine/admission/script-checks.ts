@@ -51,7 +51,7 @@ export class ScriptChecks {
       return claims === null ? errors.masterDown : errors.masterDown.replace(/\.$/, why)
     }
     if (claims === null) return null
-    if (claims.noCluster && this.server.inCluster) {
+    if (claims.noCluster && this.server.inCluster && client.db === 0) {
       return "ERR Can not run script on cluster, 'no-cluster' flag is set."
     }
     if (!claims.noWrites) {

@@ -35,6 +35,7 @@ import { type ValueWalk, WalkTools } from '../../rdb/write/walk-tools.ts'
 import { typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
+import type { Database } from '../database.ts'
 import type { Keyspace } from '../keyspace.ts'
 import { Records } from '../records.ts'
 import type { Table } from '../table/table.ts'
@@ -143,7 +144,13 @@ export class Snapshot {
    * their idle time or frequency. A worker visits buckets until the first call of `step`, which then finds
    * what is left.
    */
-  constructor(keyspace: Keyspace, form: ImageForm, policy: string, worker: SnapshotWorker | null = null) {
+  constructor(
+    keyspace: Keyspace,
+    form: ImageForm,
+    policy: string,
+    worker: SnapshotWorker | null = null,
+    databases: readonly Database[] = keyspace.databases,
+  ) {
     keyspace.giveWay?.()
     assert(!keyspace.isWalked, 'one snapshot at a time')
     keyspace.snapshotRunning = true
@@ -158,7 +165,7 @@ export class Snapshot {
     this.tools = new WalkTools(this.values, image, worker?.borrows ? worker : null)
     this.worker = worker
     let keys = 0
-    for (const { index, table, expires } of keyspace.databases) {
+    for (const { index, table, expires } of databases) {
       if (table.count === 0) continue
       keys += table.count
       const part = new Part(this, index, table)

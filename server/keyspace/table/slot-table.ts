@@ -12,17 +12,18 @@
  * reaches its low byte, which is free for the bucket.
  */
 import { assert } from '../../../shared/bytes/assert.ts'
-import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { keySlot, SLOT_COUNT, slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import type { Arena } from '../../memory/arena.ts'
 import { BUCKET_BYTES, BUCKET_ENTRIES, homeBucket, MAX_BITS } from '../../memory/buckets.ts'
 import { segmentIndex, wordIndex } from '../../memory/reference.ts'
 import { Records } from '../records.ts'
 import type { TableMap } from '../snapshot/bucket-reader.ts'
 import { Directory } from './directory.ts'
+import { OneSlotTable } from './one-slot-table.ts'
 import { SlotCounts } from './slot-counts.ts'
 import { Table } from './table.ts'
 import { MIN_BITS } from './table-lookup.ts'
-import { countFill, eachRecord, eraseClaim, sampleRecord } from './table-segments.ts'
+import { countFill, eachRecord, eraseClaim, recordsIn, sampleRecord } from './table-segments.ts'
 
 const TWO32 = 4294967296
 /** In place of the `bits` of a slot that has a directory. */
@@ -30,12 +31,22 @@ const SPLIT = 0xff
 /** `dismantle` frees slots until it has freed this many keys. */
 const DISMANTLE_KEYS = 2048
 
-export function createTable(arena: Arena, bySlot: boolean): Table {
-  return bySlot ? new SlotTable(arena) : new Table(arena)
+/** What the table of a database depends on. */
+interface Surroundings {
+  readonly bySlot: boolean
+  isSlotHidden(slot: number): boolean
+}
+
+export function createTable(arena: Arena, state: Surroundings, db: number): Table {
+  if (!state.bySlot) return new Table(arena)
+  return db === 0
+    ? new SlotTable(arena)
+    : new OneSlotTable(arena, () => state.isSlotHidden(slotOfDatabase(db)))
 }
 
 /** The number of a database's keys that have an expiry and are not hidden. */
 export function shownExpiring({ table, expires }: { table: Table; expires: { count: number } }): number {
+  if (table.shown === 0) return 0
   let count = expires.count
   if (table instanceof SlotTable) for (const slot of table.hidden) count -= table.expiring[slot]!
   return count
@@ -240,16 +251,8 @@ export class SlotTable extends Table {
 
   /** Up to `most` records of a slot. */
   recordsOf(slot: number, most: number): number[] {
-    const found: number[] = []
-    const keep = (ref: number): void => {
-      if (found.length < most) found.push(ref)
-    }
     this.open(slot)
-    const { directory, bits } = this
-    for (let i = 0; i < directory.length && found.length < most; i = directory.rangeEnd(i)) {
-      if (directory.segments[i] !== 0) eachRecord(this.arena, directory.segments[i]!, bits, keep)
-    }
-    return found
+    return recordsIn(this.arena, this.directory, this.bits, most)
   }
 
   /** Opens the slot of a cursor or position, and returns the rest of it. */

@@ -115,3 +115,14 @@ export function sampleRecord(arena: Arena, directory: Directory, bits: number, a
     }
   }
 }
+
+/** Up to `most` records of a directory's segments. */
+export function recordsIn(arena: Arena, directory: Directory, bits: number, most: number): number[] {
+  const found: number[] = []
+  const keep = (ref: number): void => {
+    if (found.length < most) found.push(ref)
+  }
+  for (let i = 0; i < directory.length && found.length < most; i = directory.rangeEnd(i))
+    if (directory.segments[i] !== 0) eachRecord(arena, directory.segments[i]!, bits, keep)
+  return found
+}

@@ -5,7 +5,7 @@
  * Events follow the markers too, because these are in order with the writes. The bus is not: a replica may
  * hear of a new owner after the first write to the slot, or after the first deletion at the former owner.
  */
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { listMarkers } from '../../cluster/migration/marker.ts'
 import type { Topology } from '../../cluster/topology.ts'
 import type { Server } from '../../engine/server.ts'
@@ -29,8 +29,8 @@ export function hideMovingSlots(server: Server, topology: Topology, replication:
   }
 
   /** Keys that leave are still invalidated: clients may have cached them here. */
-  const conceals = (event: string, buf: Uint8Array, off: number, len: number): boolean => {
-    const slot = keySlot(buf, off, len)
+  const conceals = (event: string, db: number, buf: Uint8Array, off: number, len: number): boolean => {
+    const slot = slotOfKey(db, buf, off, len)
     const stage = stages.get(slot)
     const isHidden = keyspace.slots.hidden.has(slot)
     if (stage === 'importing') return isHidden

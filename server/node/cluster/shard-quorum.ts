@@ -6,7 +6,8 @@
  * slots of the set's record. From then on it writes each change of them to that record.
  */
 
-import { slotOfName } from '../../../shared/bytes/key-slot.ts'
+import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { failureOf } from '../../../shared/disk/attempt.ts'
 import { giveUpShards } from '../../../shared/replication/remedies.ts'
 import { usesIpv6, usesTls } from '../../cluster/client-network.ts'
@@ -203,7 +204,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (leader === undefined) return
     keyWaits.refuse((client, _, key) => {
       const address = topology.address(leader, usesTls(server.store, client), usesIpv6(client))
-      return `MOVED ${slotOfName(key)} ${address}`
+      return `MOVED ${slotOfKey(client.db, latin1Bytes(key))} ${address}`
     })
   }
 

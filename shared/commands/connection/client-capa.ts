@@ -11,11 +11,18 @@ export const clientCapa = command<CommandContext>({
   summary: 'Announces what this client can handle.',
   complexity: 'O(N) for N words.',
   syntax: 'capability...',
-  details: ['REDIRECT: it goes to the primary when a replica says so. Other words are ignored.'],
+  details: [
+    'REDIRECT: it goes to the primary when a replica says so.',
+    'DATABASES: in a cluster, it looks for a database other than 0 in the slot of its number.',
+    'Other words are ignored.',
+  ],
   flags: ['noscript', 'loading', 'stale', 'fast'],
   route: 'setting',
   run({ client, reply }, args) {
-    for (let i = 2; i < args.argc; i++) if (args.is(i, 'REDIRECT')) client.set(clientState.redirects)
+    for (let i = 2; i < args.argc; i++) {
+      if (args.is(i, 'REDIRECT')) client.set(clientState.redirects)
+      else if (args.is(i, 'DATABASES')) client.set(clientState.knowsDatabases)
+    }
     reply.ok()
   },
 })

@@ -9,6 +9,8 @@ import { SeededRandom } from '../world/random.ts'
 import { SHARD_FAULTS, type ShardFaultKind } from './faults.ts'
 
 export interface ShardPlan extends DocumentPlan, DiskPlan {
+  /** The names of the three lists, if not the usual ones. The slot of the last moves key by key. */
+  readonly lists?: string[] | undefined
   readonly seed: number
   readonly setup: ClusterSetup
   /** Kept apart from the other directives, which shrinking may leave out. */

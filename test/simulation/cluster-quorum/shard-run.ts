@@ -67,7 +67,7 @@ export class ShardRun extends Run<ShardPlan> {
     const shards = new QuorumShards(plan.seed, { ...plan.setup, directives })
     super(shards.subject, plan, hooks)
     this.shards = shards
-    this.lists = [...shards.keys.slice(0, 2), KEY_LIST]
+    this.lists = plan.lists ?? [...shards.keys.slice(0, 2), KEY_LIST]
     this.losses = new Losses(this.allLists)
     this.verdicts = this.lists.map(
       list =>
@@ -160,14 +160,14 @@ export class ShardRun extends Run<ShardPlan> {
     await this.until(() => shards.setIllness())
     const keeper = listKeeper(clusterSite(shards, lists), journal.operations, this.losses)
     // After a MIGRATE that has failed, a key that is deleted may come back.
-    const documents = plan.documents && new Workload(keeper, plan, tag => tag !== KEY_LIST)
+    const documents = plan.documents && new Workload(keeper, plan, tag => tag !== lists.at(-1))
     this.clients = lists.flatMap(list =>
       Object.entries(CLIENTS).map(
         ([name, habits]) => new SlotClient(shards, `${list}${name}`, list, habits, journal),
       ),
     )
     await this.prepare?.()
-    const scene = { shards, journal, lists: lists.slice(0, -1), keyList: KEY_LIST, operator }
+    const scene = { shards, journal, lists: lists.slice(0, -1), keyList: lists.at(-1)!, operator }
     const lastEnd = this.schedule(plan.faults, (kind, dice, ms) =>
       kind === 'replace node'
         ? this.replace(dice.pick(shards.servers))

@@ -17,6 +17,8 @@ const TICKS_US = 40
 export interface Habits {
   /** Those of the slots that move. */
   readonly tags: readonly string[]
+  /** Those other than 0 that it may choose. */
+  readonly databases: readonly number[]
   /** Whether MSET and transactions may span slots. */
   readonly spans: boolean
   /** Whether the servers' clocks have to show its writes in its order. */
@@ -27,13 +29,19 @@ export function applicationWith(habits: Habits): typeof Application {
   return class extends RoutedApplication {
     constructor(world: World, proxy: string, name: string, complain: (complaint: Complaint) => void) {
       super(world, proxy, `{${world.random.pick(habits.tags)}}${name}`, complain)
-      this.habits = habits
+      this.habits = this.db === 0 ? habits : { ...habits, spans: true }
       this.scan(proxy)
+    }
+
+    protected override database(): number {
+      return (this.db = habits.databases.length === 0 ? 0 : this.world.random.pick([0, ...habits.databases]))
     }
   }
 }
 
 class RoutedApplication extends Application {
+  /** The base class chooses it before the fields of this one are set. */
+  declare protected db: number
   protected habits!: Habits
   private readonly counts = new Map<string, number>()
   private serial = 0
@@ -44,10 +52,6 @@ class RoutedApplication extends Application {
 
   override get isDone(): boolean {
     return super.isDone && !(this.life.alive && this.isScanning)
-  }
-
-  protected override database(): number {
-    return 0
   }
 
   private keyAt(tag: string, suffix: string): string {
@@ -144,6 +148,7 @@ class RoutedApplication extends Application {
     const after = (reply: string): string => {
       const strings = stringsOf(reply)
       if (REFUSAL.test(reply)) return line
+      if (line.startsWith('SELECT') && reply === '+OK') return begin()
       if (reply === '+OK') unwritten.splice(0, STAYING_KEYS)
       else if (line.startsWith('SCAN') && reply.startsWith('*')) {
         for (const key of strings.slice(1)) found.add(key)
@@ -159,7 +164,7 @@ class RoutedApplication extends Application {
     }
     this.connect(
       proxy,
-      send => ask(send, begin()),
+      send => ask(send, this.db === 0 ? begin() : `SELECT ${this.db}`),
       (reply, send) => ask(send, after(reply)),
       () => sentAt,
     )

@@ -60,7 +60,6 @@ test('it shows itself as one server, so that clients do not route', () => {
   expect(client.ask('HELLO')).toContain('standalone')
   expect(client.ask('CLUSTER SLOTS')).toMatch(/^-ERR This instance has cluster support disabled/)
   expect(client.ask('MONITOR')).toMatch(/^-ERR 'monitor' is about one node/)
-  expect(client.ask('SELECT 1')).toMatch(/^-ERR SELECT is not allowed/)
 })
 
 test('a client has one ID and one name at all shards', () => {

@@ -22,6 +22,8 @@ export function routedPlanOf(seed: number): RoutedPlan {
     faults: strained(random.below(2 ** 31), plan.faults, ['proxy crash', 'proxy crash', 'long commands']),
     // The mode `cluster-quorum` restores them.
     backups: undefined,
+    // The databases with these numbers share the slots of the lists, and so move with them.
+    lists: seed % 5 < 2 ? ['3', '2', '4'] : undefined,
     routed: { spans: random.chance(0.4), order, grows: random.chance(0.25) },
   }
 }

@@ -45,7 +45,12 @@ export class RoutedRun extends ShardRun {
     const checksOrder = order !== 'slot' && !plan.faults.some(({ kind }) => kind === 'clock jump')
     this.site = { ...shards.subject, proxies, sentinels: [] }
     this.proxies = new Proxies(this.site, { proxies: true }, this.tally, () => this.excuse())
-    this.proxies.Application = applicationWith({ tags: lists, spans, checksOrder })
+    this.proxies.Application = applicationWith({
+      tags: lists,
+      databases: plan.lists?.map(Number) ?? [],
+      spans,
+      checksOrder,
+    })
     this.proxies.hasSubscribers = false
   }
 

@@ -48,7 +48,14 @@ export const memoryScan = command<ServerContext>({
     // To begin again would count keys twice.
     if (cursor > 0 && state.cursors.positionOf(cursor) === 0) return reply.error(errors.invalidCursor)
     const refs = new Places()
-    const next = gatherScan(ctx, cursor, STEP_KEYS, refs, (at, emit) => db.table.scan(at, emit), state.bySlot)
+    const next = gatherScan(
+      ctx,
+      cursor,
+      STEP_KEYS,
+      refs,
+      (at, emit) => db.table.scan(at, emit),
+      state.bySlot && db.index === 0,
+    )
     const biggest = new BigKeys(server, BIGGEST)
     const prefixes = new Map<string, Prefix>()
     let total = 0
