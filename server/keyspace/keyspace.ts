@@ -233,7 +233,7 @@ export class Keyspace {
     const keys = db.table.count
     const overhead = db.table.overhead() + db.expires.overhead() + db.timedHashes.overhead()
     const hasSlots = this.state.bySlot && db.index === 0
-    // A migration sees by the new table that keys are gone, and FLUSHALL may be about to take those of others.
+    // A migration sees by the new table that keys are gone, and FLUSHALL may go on to other databases.
     if ((hasSlots ? this.keys() : keys) === 0 && overhead === 0) return 0
     const live = this.arena.used - this.keptForReaders() - this.discardedBytes()
     const keyBytes = live / Math.max(this.keys(), 1)

@@ -54,7 +54,7 @@ export const clientState = {
   proxied: 67108864,
   /** A proxy learns the commands and the shards on it. */
   watchesShards: 134217728,
-  /** It knows that a cluster keeps each database other than 0 in one slot (CLIENT CAPA), and may select one. */
+  /** It knows that a cluster keeps each database but 0 in one slot (CLIENT CAPA), and may select one. */
   knowsDatabases: 268435456,
 } as const
 

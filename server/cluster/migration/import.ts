@@ -14,8 +14,9 @@
  * error, and the loss of the connection, deletes what was imported.
  *
  * A transaction is logged as one, because a replica or a file may be left with only the start of our log. It
- * comes between `SELECT 0 MULTI` and `SELECT 0 EXEC`: earlier releases refuse MULTI, and skip any SELECT. They
- * would take every key for one of database 0, so `DATABASES`, which they refuse too, precedes the others.
+ * comes between `SELECT 0 MULTI` and `SELECT 0 EXEC`: earlier releases refuse MULTI, and skip any SELECT.
+ * They would take every key for one of database 0, so `DATABASES`, which they refuse too, precedes the
+ * others.
  */
 
 import { withView } from '../../../shared/bytes/view.ts'

@@ -96,7 +96,7 @@ export class SlotRouter implements Router {
     if ((importing || target !== undefined) && entry.name === 'migrate') return null
     const holder = topology.strayHolders.get(slot)?.find(node => node.shardId !== target?.shardId)
     if (here && client.db !== 0 && !channels) {
-      // Scripts and transactions use keys that they do not name, so a database is served only while it is whole.
+      // Scripts use keys that they do not name, so a database is served only while it is whole.
       if (holder !== undefined) return strayed(whereIs(holder))
       if (this.openSlots.isInDoubt(slot)) return strayed(whereIs(topology.myself))
       return target === undefined ? null : clusterErrors.moving

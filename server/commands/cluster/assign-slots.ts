@@ -17,7 +17,8 @@ function beingMoved(slot: number): string {
 export function keyByKeyRefusal({ client, server }: NodeContext, slot: number): string | null {
   const db = server.keyspace.databaseInSlot(slot)
   if (db === undefined || client.has(clientState.knowsDatabases)) return null
-  return `ERR Slot ${slot} holds database ${db.index}, which this client would leave behind. Use "holdfast cluster"`
+  const remedy = 'Use "holdfast cluster"'
+  return `ERR Slot ${slot} holds database ${db.index}, which this client would leave behind. ${remedy}`
 }
 
 /** `width`: the number of arguments for a range. */

@@ -20,13 +20,13 @@ const mend = rowsIn('simulation/cluster/mends.test.ts')
 export const rules: Rule[] = [
   {
     name: 'a target keeps what a client has written or deleted there',
-    off: [[OPEN_SLOTS, "&& this.has(nameOf(key), 'target')", '&& false']],
+    off: [[OPEN_SLOTS, "&& this.has(nameOf(db, key), 'target')", '&& false']],
     scenario: [COPIES, 'also after a failover there'],
     fails: /expected '\+OK' to match/,
   },
   {
     name: 'a source serves no copy of a slot that is in doubt',
-    off: [['server/cluster/routing/router.ts', 'this.openSlots.isInDoubt(slot)', 'false']],
+    off: [['server/cluster/routing/router.ts', '&& this.openSlots.isInDoubt(slot)', '&& false']],
     scenario: [COPIES, 'has undone even the opening of the slot'],
     fails: /to deeply equal/,
   },
