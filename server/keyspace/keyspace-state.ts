@@ -191,6 +191,15 @@ export class KeyspaceState {
     return (this.minutes() << 8) | counter
   }
 
+  /**
+   * The clock of a key with this idle time in seconds or this LFU counter, whichever the eviction policy uses.
+   * Null if that one is negative.
+   */
+  clockOf(idle: number, freq: number): number | null {
+    if (this.lfu) return freq < 0 ? null : this.lfuClock(Math.min(freq, 255))
+    return idle < 0 ? null : (this.clock - Math.min(idle, CLOCK_MASK >>> 1)) & CLOCK_MASK
+  }
+
   /** The LFU clock after one more access. */
   lfuTouch(clock: number): number {
     const counter = this.lfuDecayed(clock)

@@ -155,7 +155,9 @@ export class SlotExport extends SlotOffer {
     this.log = new LogFilter(engine, this.members)
     const databases = keyspace.databases.filter(({ index }) => index === 0 || this.has(slotOfDatabase(index)))
     if (databases.some(({ index, table }) => index > 0 && table.count > 0)) announceDatabases(this.stream)
-    this.snapshot = new Snapshot(keyspace, this.stream.form, 'noeviction', null, databases)
+    // Idle times are kept under every policy that does not count uses.
+    const policy = keyspace.state.lfu ? 'allkeys-lfu' : 'allkeys-lru'
+    this.snapshot = new Snapshot(keyspace, this.stream.form, policy, null, databases)
     keyspace.slots.narrowSnapshot(this.members)
     this.enter('snapshotting')
     return true

@@ -19,6 +19,7 @@
  * others.
  */
 
+import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { NullTransport } from '../../../shared/client/null-transport.ts'
@@ -31,6 +32,7 @@ import { slotOfRequest } from '../../engine/request-slot.ts'
 import { LOGGED_BULK_MAX } from '../../log/command-log.ts'
 import { unwrapOptional } from '../../log/optional-commands.ts'
 import { DOES_NOT_FIT, isLackOfRoom, NoRoom } from '../../memory/reserve.ts'
+import { applyNote, NOTED_KEY } from '../../persistence/commands/use-notes.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { SlotAcceptance } from './acceptance.ts'
 import type { MigrationParts } from './job.ts'
@@ -144,6 +146,7 @@ export class SlotImport extends SlotAcceptance {
   }
 
   private select(args: Args): string | null {
+    if (args.argc > NOTED_KEY) this.takeNote(args)
     if (args.argc === 3 && args.is(2, 'MULTI')) this.queue ??= []
     if (args.argc !== 2) return args.argc === 3 && args.is(2, 'EXEC') ? this.applyQueue() : null
     this.db = args.integer(1)
@@ -151,6 +154,15 @@ export class SlotImport extends SlotAcceptance {
     return exists
       ? null
       : `Database ${args.text(1, 20)} is beyond those that its directive 'databases' allows`
+  }
+
+  private takeNote(args: Args): void {
+    const { keyspace } = this.parts.engine.server
+    const db = keyspace.databases[this.db]
+    const slot = slotOfKey(this.db, args.buf, args.off[NOTED_KEY]!, args.len[NOTED_KEY]!)
+    if (db === undefined || !this.has(slot)) return
+    keyspace.slots.expected = slot
+    applyNote(db, keyspace.values, args)
   }
 
   private applyQueue(): string | null {

@@ -3,7 +3,6 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { CLOCK_MASK } from '../../keyspace/records.ts'
 import { triesLaterVersions } from '../../persistence/file-dialect.ts'
 import {
   dumpMetadata,
@@ -77,7 +76,8 @@ export const restore = command<NodeContext>({
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
     const is = db.records.type(db.records.ref)
     ctx.changed(args, 1, 'g', 'restore')
-    setClock(ctx, options)
+    const clock = db.state.clockOf(options.idle, options.freq)
+    if (clock !== null) db.records.setClock(db.records.ref, clock)
     if (was !== null) ctx.overwrites(db, args, 1, was, is)
     // An array has no older form.
     const isPortable =
@@ -162,19 +162,6 @@ function readValue(
     if (!(error instanceof RdbError)) throw error
     for (const line of redisLines(error)) ctx.server.logger.verbose(line)
     return refuse(ctx, 'ERR Bad data format')
-  }
-}
-
-/**
- * Sets the key's idle time or frequency of use from the options, each only under an eviction policy that uses
- * it.
- */
-function setClock(ctx: NodeContext, { idle, freq }: Options): void {
-  const { records } = ctx.db
-  const { state } = ctx.server.keyspace
-  if (state.lfu && freq >= 0) records.setClock(records.ref, state.lfuClock(freq))
-  if (!state.lfu && idle >= 0) {
-    records.setClock(records.ref, (state.clock - Math.min(idle, CLOCK_MASK >>> 1)) & CLOCK_MASK)
   }
 }
 

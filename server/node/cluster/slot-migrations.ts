@@ -52,7 +52,8 @@ export function createSlotMigrations(
     commandStream(sink, id) {
       const chunking = id === null ? null : { above: WHOLE_PAYLOAD_MAX, id }
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store), chunking)
-      return { form: commandForm(writer), raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
+      const form = commandForm(writer, true)
+      return { form, raw: writer.raw.bind(writer), flush: writer.flush.bind(writer) }
     },
     wake,
   })

@@ -1,8 +1,8 @@
 /**
  * The data as the commands that recreate it: the base of an append only file without `aof-use-rdb-preamble`.
  * An entry is one command, or one for each 64 of its elements, then PEXPIREAT if the key expires. Fields that
- * expire have commands of their own, as in Redis 7.4. Idle times and frequencies of use have no command and
- * are omitted. Paged values are in `paged-commands.ts`.
+ * expire have commands of their own, as in Redis 7.4. Idle times and frequencies of use have no command: a
+ * file omits them, and a migration has `use-notes.ts`. Paged values are in `paged-commands.ts`.
  */
 
 import { dumpValue } from '../../rdb/dump-payload.ts'
@@ -25,13 +25,14 @@ import type { CommandWriter } from './command-writer.ts'
 import { ElementCommands } from './element-commands.ts'
 import { restoreBlocks, restorePayload } from './paged-commands.ts'
 import { StreamCommands } from './stream-commands.ts'
+import { writeNote } from './use-notes.ts'
 
 /** Size in bytes of a piece of a string. */
 const PIECE_BYTES = 64 * 1024
 
 /** The image form that uses `writer`. */
-export function commandForm(writer: CommandWriter): ImageForm {
-  return values => new CommandImage(writer, values)
+export function commandForm(writer: CommandWriter, hasNotes = false): ImageForm {
+  return values => new CommandImage(writer, values, hasNotes)
 }
 
 class CommandImage implements Image, CommandOutput {
@@ -41,16 +42,21 @@ class CommandImage implements Image, CommandOutput {
   readonly streams: StreamCommands
   /** The entry whose value comes next. */
   private current: EntryHead | null
+  /** Its idle time and frequency of use, for its note. */
+  private idle = -1
+  private freq = -1
+  private readonly hasNotes: boolean
   /** The database whose SELECT must be written first; -1 for none. */
   private selecting: number
   /** How many bytes of the current long string have been written. */
   private position: number
 
-  constructor(writer: CommandWriter, values: Values) {
+  constructor(writer: CommandWriter, values: Values, hasNotes: boolean) {
+    this.hasNotes = hasNotes
     this.writer = writer
     this.values = values
     this.elements = new ElementCommands(writer)
-    this.streams = new StreamCommands(writer, values.streams)
+    this.streams = new StreamCommands(writer, values.streams, hasNotes)
     this.current = null
     this.selecting = -1
     this.position = 0
@@ -71,7 +77,7 @@ class CommandImage implements Image, CommandOutput {
   }
 
   sibling(sink: ImageSink): Image {
-    return new CommandImage(this.writer.sibling(sink), this.values)
+    return new CommandImage(this.writer.sibling(sink), this.values, this.hasNotes)
   }
 
   resizeDb(): void {}
@@ -80,8 +86,10 @@ class CommandImage implements Image, CommandOutput {
     this.selecting = db
   }
 
-  head(head: EntryHead): void {
+  head(head: EntryHead, idle: number, freq: number): void {
     this.selectNow()
+    this.idle = idle
+    this.freq = freq
     this.current = head
   }
 
@@ -100,7 +108,7 @@ class CommandImage implements Image, CommandOutput {
   begin(owner: ValueOwner): boolean {
     const head = this.current!
     if (this.beginValue(owner, head)) return true
-    this.expiry(head)
+    this.finish(head)
     return false
   }
 
@@ -119,7 +127,7 @@ class CommandImage implements Image, CommandOutput {
     this.position = position + size
     if (this.position < records.valueLength) return true
     writer.end()
-    this.expiry(current!)
+    this.finish(current!)
     return false
   }
 
@@ -130,14 +138,18 @@ class CommandImage implements Image, CommandOutput {
 
   *paged(head: EntryHead, blocks: Blocks): Iterator<void> {
     yield* restoreBlocks(this.writer, head, blocks)
-    this.expiry(head)
+    this.finish(head)
   }
 
-  private expiry({ expireAt, bytes, keyAt, keyLength }: EntryHead): void {
-    if (expireAt < 0) return
-    this.writer.request(3, 'PEXPIREAT')
-    this.writer.bytes(bytes, keyAt, keyLength)
-    this.writer.integer(expireAt)
+  /** Writes what follows the value of an entry. */
+  private finish(head: EntryHead): void {
+    const { writer } = this
+    if (head.expireAt >= 0) {
+      writer.request(3, 'PEXPIREAT')
+      writer.bytes(head.bytes, head.keyAt, head.keyLength)
+      writer.integer(head.expireAt)
+    }
+    if (this.hasNotes) writeNote(writer, 'USED', head, [], this.idle, this.freq)
   }
 
   open({ head }: Shape): void {
@@ -150,7 +162,7 @@ class CommandImage implements Image, CommandOutput {
   }
 
   close({ head }: Shape): void {
-    this.expiry(head)
+    this.finish(head)
   }
 
   alone({ head }: Shape): void {

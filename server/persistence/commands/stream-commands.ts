@@ -17,6 +17,7 @@ import type { StreamId } from '../../values/stream/stream-id.ts'
 import { StreamNode } from '../../values/stream/stream-node.ts'
 import { DELIVERIES_MAX } from '../../values/stream/stream-pending.ts'
 import type { CommandWriter } from './command-writer.ts'
+import { writeNote } from './use-notes.ts'
 
 export class StreamCommands implements StreamSink {
   readonly needsOwners = false
@@ -27,12 +28,16 @@ export class StreamCommands implements StreamSink {
   private readonly cursor: EntryCursor
   private groupName: Uint8Array
   private consumerName: Uint8Array
+  /** The times of that consumer, until they are noted. */
+  private times: [seen: number, active: number] | null = null
+  private readonly hasNotes: boolean
   private current: StreamState | null
   /** Released entries that are not written yet, and the number of deliveries that all of them have. */
   private readonly run: string[]
   private runDeliveries: bigint
 
-  constructor(writer: CommandWriter, streams: Streams) {
+  constructor(writer: CommandWriter, streams: Streams, hasNotes: boolean) {
+    this.hasNotes = hasNotes
     this.head = null
     this.writer = writer
     this.limits = streams.limits
@@ -85,8 +90,10 @@ export class StreamCommands implements StreamSink {
 
   consumers(): void {}
 
-  consumer(name: Uint8Array, _seen: number, _active: number, pending: number): void {
+  consumer(name: Uint8Array, seen: number, active: number, pending: number): void {
+    this.endConsumer()
     this.consumerName = name
+    if (this.hasNotes) this.times = [seen, active]
     if (pending > 0) return
     this.writer.request(5, 'XGROUP')
     this.writer.text('CREATECONSUMER')
@@ -110,6 +117,12 @@ export class StreamCommands implements StreamSink {
     writer.text('FORCE')
   }
 
+  private endConsumer(): void {
+    const { writer, groupName, consumerName, times } = this
+    if (times !== null) writeNote(writer, 'SEEN', this.head!, [groupName, consumerName], ...times)
+    this.times = null
+  }
+
   releases(): void {}
 
   released({ id, deliveries }: PendingEntry): void {
@@ -119,6 +132,7 @@ export class StreamCommands implements StreamSink {
   }
 
   endGroup(): void {
+    this.endConsumer()
     this.writeRun()
   }
 

@@ -58,6 +58,38 @@ test('values of every type arrive as they are, with the changes meanwhile, also 
   expect(scene.job(target)!.state).toBe('success')
 })
 
+test.each([
+  ['noeviction', 'IDLETIME'],
+  ['allkeys-lfu', 'FREQ'],
+])('with %s, a key keeps its %s, and a consumer its times', (policy, use) => {
+  const scene = new Scene(3, [`maxmemory-policy ${policy}`, 'lfu-log-factor 0', 'lfu-decay-time 0'])
+  const { source, target } = scene
+  const keys = ['{b}small', '{b}long', '{b}set', '{b}stream']
+  scene.load(source, [
+    'SET {b}small x EX 1000',
+    `SET {b}long ${'y'.repeat(300_000)}`,
+    `SADD {b}set ${times(9000, n => `member-${n}`).join(' ')}`,
+    'XADD {b}stream * field value',
+    'XGROUP CREATE {b}stream group 0',
+    'XREADGROUP GROUP group busy STREAMS {b}stream >',
+    'XGROUP CREATECONSUMER {b}stream group idle',
+    ...keys.flatMap((key, n) => times(10 + n, () => `TOUCH ${key}`)),
+  ])
+  scene.world.run(20_000)
+  const uses = (server: Machine): number[] =>
+    keys.map(key => Number(scene.ask(server, `OBJECT ${use} ${key}`).slice(1)))
+  const before = uses(source)
+  const stream = scene.ask(source, 'XINFO STREAM {b}stream FULL')
+  // That has been a use.
+  before[3] = uses(source)[3]
+  scene.begin()
+  scene.reach(source, 'success')
+  for (const [i, after] of uses(target).entries())
+    expect(after - before[i]).toBeOneOf(use === 'FREQ' ? [0] : [0, 1])
+  expect(before[0]).toBeGreaterThan(10)
+  expect(scene.ask(target, 'XINFO STREAM {b}stream FULL')).toBe(stream)
+})
+
 test('a transaction during a migration is one in the log of the target, although it comes in pieces', () => {
   const scene = new Scene(6, ['repl-backlog-size 10mb'])
   const { source, target } = scene
