@@ -63,8 +63,8 @@ async function nodeRedis(url: string, troubles: unknown[]): Promise<Round> {
   }
 }
 
-function bullmq(url: string, troubles: unknown[]): Round {
-  const options = { connection: { url }, prefix: '{a}' }
+function bullmq(url: string, prefix: string, troubles: unknown[]): Round {
+  const options = { connection: { url }, prefix }
   const ran: string[] = []
   const queue = new Queue('jobs', options)
   const flows = new FlowProducer(options)
@@ -83,7 +83,7 @@ function bullmq(url: string, troubles: unknown[]): Round {
   }
 }
 
-test('django-redis, PHP sessions, rate-limiter-flexible, BullMQ, ioredis, node-redis and redis-py', async () => {
+test('django-redis, PHP sessions, rate-limiter-flexible, job queues, ioredis, node-redis and redis-py', async () => {
   const cluster = await startAppliance({ shards: 2, quorumWrites: 'receipt', timeoutMs: 300_000 })
   onTestFinished(() => cluster.stop())
   const { url, seeds } = cluster
@@ -94,7 +94,12 @@ test('django-redis, PHP sessions, rate-limiter-flexible, BullMQ, ioredis, node-r
     script('php', 'sessions.php', new URL(url).port),
     ioredis(url, troubles),
     await nodeRedis(url, troubles),
-    bullmq(url, troubles),
+    bullmq(url, '{a}', troubles),
+    // The second shard has the slots of these databases: it is killed, and then gives them away.
+    bullmq(`${url}/1`, 'bull', troubles),
+    script('/usr/bin/python3', 'jobs.py', `${url}/4`),
+    script('ruby', 'jobs.rb', `${url}/5`),
+    script('/usr/bin/python3', 'cache.py', `${url}/8`, `${url}/9`),
   ]
   const counts = rounds.map(() => 0)
   /** Each library completes a round after it. */
