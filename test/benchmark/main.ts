@@ -27,6 +27,7 @@ import { report } from './report.ts'
 import { saving } from './saving.ts'
 import { scraping } from './scraping.ts'
 import { search } from './search.ts'
+import { shardClients } from './shard-clients.ts'
 import { shards } from './shards.ts'
 import { slicing } from './slicing.ts'
 import { stall } from './stall.ts'
@@ -62,6 +63,7 @@ const measures: Record<Part, (options: Options) => Promise<Row[]>> = {
   handover,
   proxy,
   shards,
+  'shard-clients': shardClients,
 }
 
 async function compare(comparison: Comparison): Promise<void> {

@@ -39,6 +39,7 @@ export const parts = [
   'handover',
   'proxy',
   'shards',
+  'shard-clients',
 ] as const
 export type Part = (typeof parts)[number]
 
