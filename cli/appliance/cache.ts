@@ -117,8 +117,12 @@ export class Spares {
     const isStore = holdsStore(plan)
     for (const node of plan.nodes) {
       if (!isStore) this.restore(node)
-      else for (const [, spare] of this.pathsOf(node)) if (existsSync(spare)) rmSync(spare)
+      else this.drop(node)
     }
+  }
+
+  drop(node: Program): void {
+    for (const [, spare] of this.pathsOf(node)) if (existsSync(spare)) rmSync(spare)
   }
 
   /** Puts back what is missing. */

@@ -40,14 +40,20 @@ interface Start {
   readonly tell: (what: string) => void
 }
 
+/** A file that says that the first run has made a cluster of the nodes. */
+export function formedMark({ dataDirectory }: Layout): string {
+  return join(dataDirectory, 'formed')
+}
+
 /** False, with nothing changed, if it takes a loss that is not accepted. */
 export async function startCluster(
   op: Operation,
-  { nodes, dataDirectory }: Layout,
+  plan: Layout,
   acceptsLoss: boolean,
   tell: (what: string) => void,
 ): Promise<boolean> {
-  const start = { op, nodes, formedPath: join(dataDirectory, 'formed'), acceptsLoss, tell }
+  const { nodes } = plan
+  const start = { op, nodes, formedPath: formedMark(plan), acceptsLoss, tell }
   await untilLoaded(start)
   if (!existsSync(start.formedPath)) await form(start)
   else if (!(await rejoin(start))) return false

@@ -22,8 +22,8 @@ import { readEdited, systemReason } from '../../shared/io/disk/config-files.ts'
 import { realPath } from '../hints.ts'
 import { commandLine, openFiles, workingDirectory } from '../io/processes.ts'
 import { Mistake } from '../mistake.ts'
-import { count } from '../tools/output.ts'
 import { Access } from './access.ts'
+import { replace } from './edit-config.ts'
 import {
   busSetting,
   host,
@@ -56,9 +56,17 @@ export function keptShards(dataDirectory: string): number | undefined {
   if (!existsSync(path)) {
     return layout(USUAL, dataDirectory).nodes.some(hasConfig) ? 0 : undefined
   }
+  return readShards(path)
+}
+
+export function readShards(path: string): number {
   const shards = Number(trim(readEdited(path)))
   if (Number.isInteger(shards) && shards >= 1 && shards <= mostShards) return shards
-  throw new Mistake(`${path} must hold the number of shards that the cluster was first started with.`)
+  throw new Mistake(`${path} must hold the number of shards of the cluster.`)
+}
+
+export function writeShards(dataDirectory: string, shards: number, name: string = SHARDS_FILE): void {
+  replace(join(dataDirectory, name), `${shards}\n`)
 }
 
 export function hasConfig({ configPath }: Program): boolean {
@@ -122,7 +130,7 @@ export function holdsAppliance(dataDirectory: string): boolean {
   return layout({ ...USUAL, shards }, dataDirectory).nodes.some(node => existsSync(node.directory))
 }
 
-/** @returns an error text when the directory belongs to another kind of appliance or to other ports */
+/** @returns an error text when the directory belongs to other ports */
 export function keptConfigProblem(
   { nodes, shards, dataDirectory }: Layout,
   data: string,
@@ -139,17 +147,6 @@ export function keptConfigProblem(
   const ways =
     `${again}, choose another directory with ${setting(words, 'data', '...')}, ` +
     `or remove ${dataDirectory} to start afresh.`
-  const kindOf = (n: number) =>
-    n === 0 ? 'an appliance with sentinels' : `a cluster of ${count(n, 'shard')}`
-  const mismatch = `${data} holds ${kindOf(had)}, not ${kindOf(shards)}`
-  if (had === 0 && shards > 0) {
-    return (
-      `${mismatch}. To move its data to shards, ${again}, see with "holdfast check --shards" what would be ` +
-      `refused, start a cluster with another ${flagName(words, 'data')} and ${flagName(words, 'port')}, ` +
-      'and fill it with "holdfast import". docs/to-shards.md has the steps.'
-    )
-  }
-  if (had !== shards) return `${mismatch}: ${ways}`
   for (const node of nodes) {
     for (const [directive, wanted] of [
       ['port', node.port],
@@ -213,7 +210,7 @@ export function restoreConfigs(dataDirectory: string, warn: (text: string) => vo
 
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */
 export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): void {
-  if (shards > 0) writeFileSync(join(dataDirectory, SHARDS_FILE), `${shards}\n`)
+  if (shards > 0 && shards !== keptShards(dataDirectory)) writeShards(dataDirectory, shards)
   for (const node of nodes) {
     const { directory, configPath, firstConfig } = node
     makeDirectory(directory)

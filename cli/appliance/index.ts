@@ -35,7 +35,10 @@ export function addAppliance(program: Command): void {
       "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port; " +
         '9999 for a new cluster)',
     )
-    .option('--shards <number>', 'run a cluster, with three servers a shard (default: as in the last run)')
+    .option(
+      '--shards <number>',
+      'run a cluster, with three servers a shard; another number grows or shrinks it (default: as it is)',
+    )
     .option(
       '--bus-port <port>',
       "the first of a cluster's bus ports (default: as in the last run, else 10000 above --port)",

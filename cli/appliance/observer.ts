@@ -69,8 +69,11 @@ export class Observer {
     this.tell = tell
   }
 
-  /** @throws Mistake if no node of a cluster answers */
-  async examine(): Promise<Examination> {
+  /**
+   * @param isResizing the shards without slots may be half joined or half removed, and do not count
+   * @throws Mistake if no node of a cluster answers
+   */
+  async examine(isResizing = false): Promise<Examination> {
     const { nodes, shards } = this.plan
     if (shards === 0) {
       const { site, problems, primary, syncSet, allAnswer } = await findGaps(this.connections.pool, nodes)
@@ -82,13 +85,18 @@ export class Observer {
     const cluster = await surveyCluster(this.connections.pool)
     this.primaries = new Set(nodes.filter(node => memberOf(cluster, node)?.line.primary === null))
     this.replicas = new Set(nodes.filter(node => memberOf(cluster, node)?.line.primary))
-    const own = [null, ...nodes.map(({ port }) => `${host}:${port}`)]
+    const serving = cluster.shards
+      .filter(hasSlots)
+      .flatMap(({ servers }) => servers.map(({ where }) => where))
+    const addresses = nodes.map(({ port }) => `${host}:${port}`)
+    const own = [null, ...addresses.filter(where => !isResizing || serving.includes(where))]
+    const tolerated = isResizing ? [...TOLERATED, 'nodes-disagree'] : TOLERATED
     const problems = clusterProblems(cluster)
-      .filter(each => !isAdvisory(each) && !TOLERATED.includes(each.code) && own.includes(each.address))
+      .filter(each => !isAdvisory(each) && !tolerated.includes(each.code) && own.includes(each.address))
       .map(({ message }) => message.replace(/\.$/, ''))
     // A former primary that is down looks like a shard of its own.
     const syncSets = cluster.shards
-      .filter(shard => hasSlots(shard) || isHeard(shard.primary))
+      .filter(shard => hasSlots(shard) || (isHeard(shard.primary) && !isResizing))
       .map(shard => shardRow(cluster, shard).quorumWrites)
     return { deployment: cluster, problems, syncSets, mayAct: true }
   }

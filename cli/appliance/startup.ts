@@ -20,7 +20,7 @@ import { type Operation, type OperationOptions, operate } from '../operation/ope
 import { Patience, refuseAborted, until } from '../operation/patience.ts'
 import { isWaiting } from '../site/pair.ts'
 import { attempt } from '../tools/failure.ts'
-import { warn } from '../tools/output.ts'
+import { count, warn } from '../tools/output.ts'
 import { acceptLoss } from '../tools/quorum/accept-loss.ts'
 import { switchMode } from '../tools/quorum/switch-mode.ts'
 import { POLL_MS } from './attention.ts'
@@ -33,6 +33,7 @@ import { BRIEFLY, membersFor } from './members.ts'
 import { keepRecord, listOwn } from './membership.ts'
 import type { Examination } from './observer.ts'
 import { describeLosses, explainHalt } from './quorum-writes.ts'
+import { resize } from './resize.ts'
 import { pair } from './standby.ts'
 import type { Supervisor } from './supervisor.ts'
 import { type Settings, setting, type Words } from './wording.ts'
@@ -50,6 +51,8 @@ interface Wishes {
   readonly acceptLoss?: boolean
   /** The servers are meant to come back without their keys, so that is no loss to ask or tell about. */
   readonly startsEmpty: boolean
+  /** The cluster is yet to get the number of shards in `settings`. */
+  readonly resizes: boolean
   readonly standbyOf?: string
   readonly proxy: Program | undefined
   readonly formerProxyPort: number | undefined
@@ -69,11 +72,11 @@ export class Startup {
   private readonly wishes: Wishes
   private readonly acceptsLoss: boolean
   private readonly members: DeploymentMember[]
-  private readonly servers: Node[]
-  /** Why the start has to be given up. */
   /** Warnings of writes that a loss of power may have cost. */
   losses: readonly string[] = []
+  /** Why the start has to be given up. */
   private failure: string | undefined
+  private isResizing: boolean
   private haltedLooks = 0
   /** Whether a server has started with a sync set. One that this start founds has nothing to lose. */
   private hadSet = false
@@ -86,7 +89,11 @@ export class Startup {
     this.wishes = wishes
     this.acceptsLoss = wishes.acceptLoss === true || wishes.startsEmpty
     this.members = membersFor([...this.plan.nodes, ...(wishes.proxy ? [wishes.proxy] : [])])
-    this.servers = this.plan.nodes.filter(({ kind }) => kind === 'server')
+    this.isResizing = wishes.resizes
+  }
+
+  private get servers(): Node[] {
+    return this.plan.nodes.filter(({ kind }) => kind === 'server')
   }
 
   get takesWrites(): boolean {
@@ -129,6 +136,29 @@ export class Startup {
       await pair(this.plan.dataDirectory, standbyOf, signal)
       await this.settle()
     }
+  }
+
+  /** @throws Mistake if the cluster does not get the wished number of shards */
+  async resize(): Promise<void> {
+    const { supervisor } = this
+    const { shards } = this.wishes.settings
+    let tenths = 0
+    const progress = (done: number, total: number): void => {
+      const reached = Math.floor((10 * done) / total)
+      if (reached > tenths) supervisor.tell(`${done} of ${total} slots have moved`)
+      tenths = reached
+    }
+    // The steps of the jobs are for those who run them one by one.
+    const tell = (line: string): void => {
+      if (/^(Move | {2}Waiting)|evict|Trying again/.test(line)) supervisor.tell(spelled(line))
+    }
+    const title = shards < this.plan.shards ? 'cluster remove-shard' : 'cluster add-shard'
+    console.log(`Changing the cluster to ${count(shards, 'shard')} while it serves ...`)
+    const [absent] = this.absent.keys()
+    if (absent !== undefined) throw new Mistake(`That needs every node, and ${absent.name} has failed.`)
+    await this.operate(op => resize(op, supervisor, shards), { title, tell, progress })
+    this.isResizing = false
+    await this.settle()
   }
 
   /** Queries would wait. Without saved graphs that can take minutes, so there is no limit. */
@@ -212,7 +242,7 @@ export class Startup {
   private async problems(): Promise<readonly string[]> {
     const { observer } = this.supervisor
     const ofOthers = this.absent.size > 0 ? await this.problemsOfOthers() : null
-    const seen = await attempt(observer.examine())
+    const seen = await attempt(observer.examine(this.isResizing))
     if (seen instanceof Mistake) return ofOthers ?? [seen.message]
     const { deployment, syncSets, problems, mayAct } = seen
     const states = syncSets.map(set => set?.state)

@@ -62,6 +62,7 @@ import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
 import { checkProxyWishes, isProxyWish } from './proxy-wishes.ts'
 import { describeMode } from './quorum-writes.ts'
+import { needsResize, noteWish, unfinishedShards } from './resize.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Startup } from './startup.ts'
 import { StoredSetup } from './stored-setup.ts'
@@ -88,19 +89,25 @@ export async function up(given: Given, words: Words): Promise<void> {
   new Spares(dataDirectory).restoreAll(keptLayout(dataDirectory))
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
+  const had = keptShards(dataDirectory)
+  if (had === 0 && settings.shards > 0)
+    throw new Mistake(await (await import('./move-offer.ts')).offerMove(settings, given))
   const cache = wantsCache(given, dataDirectory, settings, words)
   const model = modelOf(given, dataDirectory, settings.shards)
   const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? (cache ? 'no' : 'receipt')
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
-  const primaryPort = keptPrimary(layout(settings, dataDirectory))
-  const plan = layout(settings, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort, cache)
+  // Shards that leave run until the others have their slots.
+  const running = { ...settings, shards: Math.max(settings.shards, had ?? 0) }
+  const primaryPort = keptPrimary(layout(running, dataDirectory))
+  const plan = layout(running, dataDirectory, keptMode(dataDirectory) ?? mode, primaryPort, cache)
   const directives = await givenDirectives(given)
   const pems = wishedTls(given, model ?? plan)
   checkProxyFlag(given.proxyPort, words)
   const problem = await obstacle(plan, settings, words, { ...given, cache })
   if (problem !== undefined) throw new Mistake(problem)
+  const resizes = needsResize(plan, settings, words)
   await endLeftProxy(plan)
   const { port: proxyPort, lack } = await chooseProxyPort(given.proxyPort, plan, words)
   const proxy = lack === undefined && proxyPort > 0 ? proxyIn(dataDirectory, proxyPort) : undefined
@@ -140,6 +147,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     ...given,
     quorumWrites,
     startsEmpty,
+    resizes,
     settings,
     words,
     proxy,
@@ -151,6 +159,20 @@ export async function up(given: Given, words: Words): Promise<void> {
     throw failure
   }
   const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy) : lack
+  if (resizes && !stopped) {
+    if (ofProxy !== undefined) print(...ofProxy.split('\n'))
+    const unfinished = await attempt(startup.resize())
+    if (unfinished instanceof Mistake && !stopped) {
+      const lack = `The cluster has not been changed to ${count(settings.shards, 'shard')}.`
+      const way = commandFor(words, 'up', { ...settings, shards: plan.shards })
+      // Whoever has not asked for the change in this run needs the data.
+      if (given.shards === undefined) warn(`${lack} ${spelled(unfinished.message)} The next run tries again.`)
+      else {
+        await stop()
+        throw new Mistake(`${lack} ${unfinished.message} No key is lost; ${way} keeps all its nodes.`)
+      }
+    }
+  }
   if (!stopped) await startup.awaitIndexes()
   if (!stopped) await startup.awaitHistory()
   if (!stopped) {
@@ -179,6 +201,7 @@ export async function writeNodeFiles(
     wishes.lines.length === 0
       ? { lines: [], notes: [] }
       : (await import('./changes.ts')).changesOf(plan, wishes.lines, last, given)
+  if (plan.shards > (keptShards(plan.dataDirectory) ?? plan.shards)) noteWish(plan, plan.shards)
   writeFirstConfigs(plan)
   if (wishes.hasShardProxy && fresh.length === plan.nodes.length)
     for (const node of fresh) writeLines(node, [PARTIAL_COVERAGE])
@@ -208,7 +231,7 @@ function settingsOf(given: Given, dataDirectory: string, words: Words): Settings
   ) {
     throw new Mistake(`${flagName(words, 'shards')} must be a number from 1 to ${mostShards}.`)
   }
-  const shards = Number(given.shards ?? keptShards(dataDirectory) ?? 0)
+  const shards = Number(given.shards ?? unfinishedShards(dataDirectory) ?? keptShards(dataDirectory) ?? 0)
   // make always passes a port for the sentinels.
   const isUsual = words === 'make' && Number(given.sentinelPort) === USUAL.sentinelPort
   if (shards > 0 && given.sentinelPort !== undefined && !isUsual) {
@@ -241,7 +264,12 @@ async function obstacle(
   if (problem) return problem
   const running = supervisorPid(plan)
   const down = commandFor(words, 'down', settings)
-  if (running) return `The appliance in ${data} is already running, pid ${running}; ${down} stops it.`
+  if (running) {
+    const isOther =
+      settings.shards !== (unfinishedShards(plan.dataDirectory) ?? keptShards(plan.dataDirectory))
+    const then = isOther && settings.shards > 0 ? ' Then this command changes its number of shards.' : ''
+    return `The appliance in ${data} is already running, pid ${running}; ${down} stops it.${then}`
+  }
   const kept = keptConfigProblem(plan, data, words)
   if (kept) return kept
   const busy = await busyPorts(plan.nodes)
