@@ -1,22 +1,26 @@
 /**
  * `holdfast backup`: asks a server for a snapshot as a replica would, and stores it as an RDB file. The
  * checksum is verified without parsing the values, so a backup also holds types that Holdfast lacks. A
- * cluster gives one file for each shard.
+ * cluster gives one file for each shard, and a list of them (`cluster-backup.ts`).
  */
 
+import { createHash } from 'node:crypto'
+import { basename } from 'node:path'
+import { formatRanges } from '../../server/cluster/slot-ranges.ts'
 import { addressIn } from '../../shared/health/fields.ts'
 import { locateEntry } from '../backups/entry.ts'
 import { refuseMoved, shardAt, shardFileName, sourcesOf } from '../cluster/backup-sources.ts'
 import { shell } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { operate } from '../operation/operation.ts'
+import { type ListedPart, listText } from './cluster-backup.ts'
 import type { Address } from './connect/address.ts'
 import { type Located, linkedReplicas, locate } from './connect/locate.ts'
 import { Session } from './connect/session.ts'
 import { readTarget, type Target } from './connect/target.ts'
 import type { TargetFlags } from './flags.ts'
 import { notRegular, writeNewFiles } from './new-file.ts'
-import { print, warn, writeOut } from './output.ts'
+import { count, print, warn, writeOut } from './output.ts'
 import { announce, receiveSnapshot, type Write } from './snapshot.ts'
 
 interface BackupFlags extends TargetFlags {
@@ -60,14 +64,30 @@ async function backUpCluster(
   return operate({ ...target, addresses }, {}, async op => {
     const sources = await sourcesOf(op, flags.replica === true)
     const paths = sources.map(({ slots }) => shardFileName(path, slots))
-    const lines = await writeNewFiles(paths, flags.force === true, async writes => {
+    // The list appears last.
+    const lines = await writeNewFiles([...paths, path], flags.force === true, async writes => {
       const saved: string[] = []
-      for (const [at, { address }] of sources.entries()) {
-        const summary = await download(address, op.target, flags, writes[at]!)
+      const parts: ListedPart[] = []
+      for (const [at, { address, slots }] of sources.entries()) {
+        const hash = createHash('sha256')
+        let bytes = 0
+        const summary = await download(address, op.target, flags, piece => {
+          hash.update(piece)
+          bytes += piece.length
+          writes[at]!(piece)
+        })
         saved.push(`Saved ${paths[at]}: ${summary}.`)
+        parts.push({
+          file: basename(paths[at]!),
+          slots: formatRanges(slots),
+          bytes,
+          sha256: hash.digest('hex'),
+        })
       }
       await refuseMoved(op, sources)
-      return saved
+      writes.at(-1)!(Buffer.from(listText(parts)))
+      const what = count(parts.length, 'part')
+      return [...saved, `Saved ${path}: the list of ${what}. Keep the files together, and restore this name.`]
     })
     if (!flags.quiet) print(...lines)
   })

@@ -2,18 +2,21 @@
 import { readable } from '../../shared/bytes/text.ts'
 import { shell } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
+import { ClusterBackup, readSnapshots, snapshotsIn } from './cluster-backup.ts'
 import { openInput } from './input-file.ts'
 import { count, print, size } from './output.ts'
 import { withProgress } from './progress.ts'
-import { type Contents, damageText, readRdb, writerOf } from './rdb-file.ts'
+import { type Contents, damageText, writerOf } from './rdb-file.ts'
 
 export async function checkRdb(given: string): Promise<void> {
-  using file = await openInput(given)
+  using file = snapshotsIn(await openInput(given))
   const { path } = file
   const progress = { label: 'Checking', total: file.size, quiet: !shell().stderr.isTTY }
-  const contents = await withProgress(progress, advance => readRdb(file, advance))
+  const contents = await withProgress(progress, advance => readSnapshots(file, advance))
   if (contents.version > 0) print(...describe(contents))
   if (contents.damage !== null) throw new Mistake(damageText(path, contents))
+  if (file instanceof ClusterBackup)
+    return print(`${path} is valid; it lists ${count(file.parts.length, 'part')}, whose digests are right.`)
   if (contents.length < file.size) {
     print(`${size(file.size - contents.length)} follow the RDB data; check-aof checks an append only file.`)
   }

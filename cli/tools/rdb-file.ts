@@ -46,9 +46,10 @@ export interface Visited {
 }
 
 /** The keys that are visited and counted. */
-interface Selection {
-  readonly db: number | undefined
-  readonly names: KeyFilter | null
+export interface Selection {
+  readonly db?: number | undefined
+  readonly names?: KeyFilter | null
+  readonly holds?: (db: number, key: ByteSlice) => boolean
 }
 
 /** What has been read of a file. */
@@ -152,14 +153,15 @@ const COMPRESSED_STEP = 256
 /**
  * Reads up to the end of the RDB data, or up to damage, which is part of the result.
  * @param afterPiece gets the number of bytes read; the next piece waits for it
+ * @param contents those of earlier files, to add to
  */
 export async function readRdb(
   file: OpenFile,
   afterPiece: (done: number) => void | Promise<void>,
   visit: (key: Visited) => void = () => {},
-  selection: Selection = { db: undefined, names: null },
+  selection: Selection = {},
+  contents: Contents = new Contents(),
 ): Promise<Contents> {
-  const contents = new Contents()
   const reader = readerFor(contents, visit, selection, file.isRelaxed)
   contents.isCompressed = file.read(0, MAGIC_COMPRESSED.length).toString('latin1') === MAGIC_COMPRESSED
   const step = contents.isCompressed ? COMPRESSED_STEP : PIECE_BYTES
@@ -187,7 +189,7 @@ export async function readRdb(
 function readerFor(
   contents: Contents,
   visit: (key: Visited) => void,
-  { db, names }: Selection,
+  { db, names, holds }: Selection,
   isRelaxed: boolean,
 ): RdbReader {
   sizeArenas()
@@ -206,6 +208,7 @@ function readerFor(
     value: Visited['value'],
   ) => {
     if ((db ?? visited.db) !== visited.db || names?.(key.bytes, key.off, key.len) === false) return
+    if (holds?.(visited.db, key) === false) return
     visited.key = key
     visited.expireAtMs = expireAtMs
     visited.bytes = bytes

@@ -6,6 +6,7 @@ import { statSync } from 'node:fs'
 import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
 import { Mistake } from '../../mistake.ts'
 import { dataFilesAt } from '../aof-files.ts'
+import { ClusterBackup, isList } from '../cluster-backup.ts'
 import { readTarget } from '../connect/target.ts'
 import { exitCodes } from '../failure.ts'
 import type { TargetFlags } from '../flags.ts'
@@ -68,6 +69,11 @@ function isPath(source: string): boolean {
 async function checkFile(path: string, findings: Findings): Promise<void> {
   if (path.endsWith('.manifest')) return checkManifest(path, findings)
   using file = await openInput(path)
+  if (isList(file)) {
+    using backup = new ClusterBackup(file)
+    for (const part of backup.parts) await checkDataFile(part.file, findings)
+    return
+  }
   const start = file.read(0).latin1Slice()
   if (beginsWithRdb(file) || COMMANDS.test(start) || path.endsWith('.aof')) {
     return await checkDataFile(file, findings)

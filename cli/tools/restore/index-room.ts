@@ -12,13 +12,14 @@ import { latin1 } from '../../../shared/bytes/text.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { scratchNode } from '../../backups/scratch-server.ts'
+import { readSnapshots, type Snapshots } from '../cluster-backup.ts'
 import { withProgress } from '../progress.ts'
-import { type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
+import type { Visited } from '../rdb-file.ts'
 import type { Destination } from './destination.ts'
 
 /** @param every above 1, only one of so many documents is indexed, and the result is an estimate */
 export async function indexBytes(
-  file: OpenFile,
+  file: Snapshots,
   definitions: readonly Entry[],
   destination: Destination,
   every: number,
@@ -50,6 +51,6 @@ export async function indexBytes(
     while (keyspace.reclaim());
   }
   const progress = { label: 'Measuring the indexes', total: file.size, quiet }
-  await withProgress(progress, advance => readRdb(file, advance, visit, { db: 0, names: null }))
+  await withProgress(progress, advance => readSnapshots(file, advance, visit, { db: 0, names: null }))
   return idle + every * (total() - idle)
 }

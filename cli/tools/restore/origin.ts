@@ -1,4 +1,4 @@
-/** What `holdfast restore` reads: an RDB file, or something that it first makes one of. */
+/** What `holdfast restore` reads: an RDB file, the backup of a cluster, or something that it first makes one of. */
 import { statSync } from 'node:fs'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import type { Recipient } from '../../backups/choice.ts'
@@ -6,10 +6,12 @@ import { LATEST, readTime } from '../../backups/times.ts'
 import type { Written } from '../../backups/write-moment.ts'
 import { Mistake } from '../../mistake.ts'
 import { findAof } from '../aof-files.ts'
+import { isList, type Snapshots, snapshotsIn } from '../cluster-backup.ts'
 import type { Target } from '../connect/target.ts'
+import { orCannot } from '../failure.ts'
 import { openInput, temporaryFile } from '../input-file.ts'
 import { warn } from '../output.ts'
-import type { OpenFile } from '../rdb-file.ts'
+import { OpenFile } from '../rdb-file.ts'
 import type { RestoreFlags } from './flags.ts'
 
 export interface Origin {
@@ -26,7 +28,7 @@ export interface Origin {
 
 /** `metadata` has the entries that a file which was built leaves out. */
 export interface Opened extends Partial<Written> {
-  readonly file: OpenFile
+  readonly file: Snapshots
 }
 
 function kindOf(path: string): 'append-only' | 'file' | null {
@@ -37,6 +39,14 @@ function kindOf(path: string): 'append-only' | 'file' | null {
   } catch {
     return null
   }
+}
+
+function namesList(path: string): boolean {
+  if (path === '-') return false
+  // What keeps it from being read is the first thing to tell: the name may be that of a cluster's backup.
+  if (!orCannot(`read ${path}`, () => statSync(path)).isFile()) return false
+  using file = new OpenFile(path)
+  return isList(file)
 }
 
 /** With a flag for backups, a single argument is the target. */
@@ -71,10 +81,10 @@ export function originOf(first: string | undefined, second: string | undefined, 
   if (first.includes('://')) throw new Mistake('The file comes first: "holdfast restore <file> [target]".')
   return {
     targetArgument: second,
-    isWhole: false,
+    isWhole: namesList(first),
     isBuilt: false,
     path: first,
-    open: async () => ({ file: Object.assign(await openInput(first), { isRelaxed }) }),
+    open: async () => ({ file: snapshotsIn(await openInput(first), isRelaxed) }),
   }
 }
 

@@ -16,12 +16,13 @@ import { timeText } from '../../backups/times.ts'
 import { Mistake } from '../../mistake.ts'
 import { until } from '../../operation/patience.ts'
 import { sizeArenas } from '../arena-size.ts'
+import { readSnapshots, type Snapshots } from '../cluster-backup.ts'
 import { locate } from '../connect/locate.ts'
 import { readCertainTarget, readTarget, type Target } from '../connect/target.ts'
 import { attempt, exitCodes } from '../failure.ts'
 import { count, print, warn, warnOnInterrupt } from '../output.ts'
 import { withProgress } from '../progress.ts'
-import { damageText, keyText, type OpenFile, readRdb, type Visited } from '../rdb-file.ts'
+import { damageText, keyText, type Visited } from '../rdb-file.ts'
 import { Announcement, tellUndo } from './announcement.ts'
 import { Belongings } from './belongings.ts'
 import { Destination, isPaged, type Needs } from './destination.ts'
@@ -217,7 +218,7 @@ async function nextPrimary(target: Target): Promise<Destination | null> {
 }
 
 async function inspect(
-  file: OpenFile,
+  file: Snapshots,
   destinations: readonly Destination[],
   { quiet = false, skipUnsupported, match, onlyDb }: RestoreFlags,
 ) {
@@ -255,10 +256,14 @@ async function inspect(
   }
   const progress = { label: 'Checking', total: file.size, quiet }
   const contents = await withProgress(progress, advance =>
-    readRdb(file, advance, visit, { db: onlyDb, names: keyFilter(match) }),
+    readSnapshots(file, advance, visit, { db: onlyDb, names: keyFilter(match) }),
   )
   if (contents.damage !== null) throw new Mistake(damageText(file.path, contents))
-  if (contents.length < file.size && file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)) {
+  if (
+    'read' in file &&
+    contents.length < file.size &&
+    file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)
+  ) {
     throw new Mistake(`${file.path} is an append only file; name it uncompressed, and ending in .aof.`)
   }
   const unsupported = contents.unsupported.describe().join('; ')
@@ -295,7 +300,7 @@ async function transfer(
       for (const part of parts) await part.pace()
       advance(done)
     }
-    return readRdb(file, afterPiece, visit, { db: onlyDb, names: keyFilter(match) })
+    return readSnapshots(file, afterPiece, visit, { db: onlyDb, names: keyFilter(match) })
   })
   for (const part of parts) await part.settle(true)
   if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)

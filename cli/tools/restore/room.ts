@@ -11,9 +11,10 @@ import { typeOf } from '../../../server/values/type-numbers.ts'
 import { LARGE } from '../../../server/values/value-owner.ts'
 import { keySlot } from '../../../shared/bytes/key-slot.ts'
 import { Mistake } from '../../mistake.ts'
+import { readSnapshots } from '../cluster-backup.ts'
 import { textOf } from '../connect/session.ts'
 import { size } from '../output.ts'
-import { readRdb, type Visited } from '../rdb-file.ts'
+import type { Visited } from '../rdb-file.ts'
 import type { Destination } from './destination.ts'
 import { keepsExisting, type RestoreFlags } from './flags.ts'
 import { keyFilter } from './key-filter.ts'
@@ -191,6 +192,6 @@ async function bytesInBoth(
       if (theirs > 0) bytes += (keepsExisting(flags) ? ours : theirs) + indexed / keys
     }
   }
-  await readRdb(file, settle, visit, { db: flags.onlyDb, names: keyFilter(flags.match) })
+  await readSnapshots(file, settle, visit, { db: flags.onlyDb, names: keyFilter(flags.match) })
   return bytes
 }
