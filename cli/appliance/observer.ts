@@ -85,18 +85,17 @@ export class Observer {
     const cluster = await surveyCluster(this.connections.pool)
     this.primaries = new Set(nodes.filter(node => memberOf(cluster, node)?.line.primary === null))
     this.replicas = new Set(nodes.filter(node => memberOf(cluster, node)?.line.primary))
-    const serving = cluster.shards
-      .filter(hasSlots)
-      .flatMap(({ servers }) => servers.map(({ where }) => where))
-    const addresses = nodes.map(({ port }) => `${host}:${port}`)
-    const own = [null, ...addresses.filter(where => !isResizing || serving.includes(where))]
-    const tolerated = isResizing ? [...TOLERATED, 'nodes-disagree'] : TOLERATED
-    const problems = clusterProblems(cluster)
-      .filter(each => !isAdvisory(each) && !tolerated.includes(each.code) && own.includes(each.address))
+    const own = [null, ...nodes.map(({ port }) => `${host}:${port}`)]
+    const serving = cluster.shards.filter(hasSlots)
+    const judged = isResizing
+      ? { ...cluster, shards: serving, nodes: serving.flatMap(({ servers }) => servers) }
+      : cluster
+    const problems = clusterProblems(judged)
+      .filter(each => !isAdvisory(each) && !TOLERATED.includes(each.code) && own.includes(each.address))
       .map(({ message }) => message.replace(/\.$/, ''))
     // A former primary that is down looks like a shard of its own.
-    const syncSets = cluster.shards
-      .filter(shard => hasSlots(shard) || (isHeard(shard.primary) && !isResizing))
+    const syncSets = judged.shards
+      .filter(shard => hasSlots(shard) || isHeard(shard.primary))
       .map(shard => shardRow(cluster, shard).quorumWrites)
     return { deployment: cluster, problems, syncSets, mayAct: true }
   }
