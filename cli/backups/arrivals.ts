@@ -6,6 +6,7 @@
 import { readClaim } from '../../server/backup/slot-claim.ts'
 import { listMarkers } from '../../server/cluster/migration/marker.ts'
 import type { Server } from '../../server/engine/server.ts'
+import type { Database } from '../../server/keyspace/database.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Witness } from './replay.ts'
 import { type Arrival, Copier, type SlotMerge, slotOf } from './slot-merge.ts'
@@ -38,8 +39,8 @@ export class Arrivals implements Witness {
     this.nowMs = untilMs
   }
 
-  restored(args: Args): void {
-    if (this.nowMs > this.pointMs && this.server.keyspace.databases[0]!.peek(args, 1) !== 0) this.takeKey()
+  restored(db: Database, args: Args): void {
+    if (this.nowMs > this.pointMs && db.peek(args, 1) !== 0) this.takeKey(db)
   }
 
   /** An atomic import has all keys when its marker says so. */
@@ -48,12 +49,13 @@ export class Arrivals implements Witness {
     const markers = listMarkers(this.server.metadata).filter(({ commit }) => commit?.state === 'taken')
     const taken = new Set(markers.flatMap(({ slots }) => slots)).intersection(this.awaited)
     if (taken.size === 0) return
-    const db = this.server.keyspace.databases[0]!
     for (const slot of taken) this.awaited.get(slot)!.copies.length = 0
-    db.table.each(ref => {
-      db.records.load(ref)
-      if (taken.has(slotOf(db))) this.takeKey()
-    })
+    for (const db of this.server.keyspace.databases) {
+      db.table.each(ref => {
+        db.records.load(ref)
+        if (taken.has(slotOf(db))) this.takeKey(db)
+      })
+    }
     for (const slot of taken) this.complete(slot)
   }
 
@@ -64,8 +66,7 @@ export class Arrivals implements Witness {
   }
 
   /** The key whose record is loaded. Any copy from before the points outranks it. */
-  private takeKey(): void {
-    const db = this.server.keyspace.databases[0]!
+  private takeKey(db: Database): void {
     const slot = slotOf(db)
     if (this.merge.matches(db)) this.awaited.get(slot)?.copies.push(this.copier.copy(db, slot, 0))
   }

@@ -6,7 +6,7 @@ import type { Entry } from '../../server/engine/metadata/format.ts'
 import type { Database } from '../../server/keyspace/database.ts'
 import type { RdbSink } from '../../server/rdb/write/rdb-writer.ts'
 import { SEARCH_KINDS } from '../../server/search/stored.ts'
-import { keySlot } from '../../shared/bytes/key-slot.ts'
+import { slotOfKey } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { slotsText } from '../cluster/nodes.ts'
 import { Mistake } from '../mistake.ts'
@@ -99,7 +99,7 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     let claim: SlotState[] | null = null
     const takes: Takes = (db, bytes, off, len) => {
       if ((flush.db >= 0 && db !== flush.db) || options.filter?.(bytes, off, len) === false) return false
-      if (claim?.[keySlot(bytes, off, len)] === 'foreign') return false
+      if (claim?.[slotOfKey(db, bytes, off, len)] === 'foreign') return false
       if (deleted?.has(db, bytes, off, len)) {
         if (superseded.keys++ === 0) superseded.first = keyText(bytes.subarray(off, off + len))
         return false
@@ -114,8 +114,9 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     points.push(await flush.history.pointBefore(flush))
     const [{ server }] = await load(points[at]!, LATEST, options, () => ({ bypass }))
     claim = slots && readClaim(server.metadata)
+    // The flush of another database has left the slots of database 0 alone.
     for (const [slot, state] of claim?.entries() ?? [])
-      if (state === 'owned' || state === 'migrating') slots!.add(slot)
+      if (flush.db <= 0 && (state === 'owned' || state === 'migrating')) slots!.add(slot)
     if (at === 0) writeFunctions(server, writer)
     metadata = withIndexesOf(server.metadata.all(), metadata ?? server.metadata.all())
     keys += writeKeys(server, writer, matcherOf(takes)) + (bypass?.keys ?? 0)

@@ -2,6 +2,7 @@
 import { contentOf, partName, type SnapshotContent, snapshotName } from '../../server/backup/layout.ts'
 import type { Engine } from '../../server/engine/engine.ts'
 import type { Server } from '../../server/engine/server.ts'
+import type { Database } from '../../server/keyspace/database.ts'
 import { AofError } from '../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
 import { RdbLoader } from '../../server/persistence/rdb-loader.ts'
@@ -29,19 +30,31 @@ export interface Witness {
   /** The log between two marks is about to run. */
   interval(fromMs: number, untilMs: number): void
   /** DEL or UNLINK is about to run. */
-  deletion?(args: Args): void
+  deletion?(db: Database, args: Args): void
   /** RESTORE has run, by which MIGRATE delivers a key. */
-  restored?(args: Args): void
+  restored?(db: Database, args: Args): void
 }
 
 class WitnessedLoader extends AofLoader {
-  witness: Witness | null = null
+  private readonly witness: Witness | undefined
+  private readonly databases: readonly Database[]
+  private database: Database
+
+  constructor(engine: Engine, witness: Witness | undefined) {
+    super(engine)
+    this.witness = witness
+    this.databases = engine.server.keyspace.databases
+    this.database = this.databases[0]!
+  }
 
   override takeCommand(args: Args, end: number): void {
     const { witness } = this
-    if (witness?.deletion && (args.is(0, 'DEL') || args.is(0, 'UNLINK'))) witness.deletion(args)
+    if (witness && args.is(0, 'SELECT')) this.database = this.databases[args.integer(1)] ?? this.database
+    if (witness?.deletion && (args.is(0, 'DEL') || args.is(0, 'UNLINK')))
+      witness.deletion(this.database, args)
     super.takeCommand(args, end)
-    if (witness?.restored && (args.is(0, 'RESTORE') || args.is(0, 'RESTORE-ASKING'))) witness.restored(args)
+    if (witness?.restored && (args.is(0, 'RESTORE') || args.is(0, 'RESTORE-ASKING')))
+      witness.restored(this.database, args)
   }
 }
 
@@ -91,9 +104,8 @@ export class Replay {
         )
       const whole = (): RdbLoader => new RdbLoader(server, server.keyspace.databases, { dropExpired: false })
       await this.loadSnapshot(isNamed ? new BypassingLoader(engine, bypass!, isNamed) : whole(), advance)
-      const loader = new WitnessedLoader(engine)
+      const loader = new WitnessedLoader(engine, witness)
       const select = withView(encodeRequest(['SELECT', String(this.content.db)]))
-      loader.witness = witness ?? null
       loader.push(select, 0, select.length)
       for await (const { fromMs, untilMs, bytes } of log ?? this.intervals()) {
         witness?.interval(fromMs, untilMs)

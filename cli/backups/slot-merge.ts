@@ -13,7 +13,7 @@ import type { Database } from '../../server/keyspace/database.ts'
 import type { Image } from '../../server/rdb/write/image.ts'
 import { rdbForm } from '../../server/rdb/write/rdb-image.ts'
 import { RdbWriter } from '../../server/rdb/write/rdb-writer.ts'
-import { keySlot, SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT, slotOfKey } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Witness } from './replay.ts'
@@ -25,6 +25,7 @@ const AT_TARGET = Number.MAX_SAFE_INTEGER
 
 interface Copy {
   readonly slot: number
+  readonly db: number
   readonly key: string
   readonly rank: number
   /** In RDB, as Latin-1. */
@@ -73,7 +74,8 @@ class Slot {
   keep(copy: Copy): void {
     if (this.states.has('owned')) return
     this.copies ??= new Map()
-    if (copy.rank >= (this.copies.get(copy.key)?.rank ?? 0)) this.copies.set(copy.key, copy)
+    const name = `${copy.db} ${copy.key}`
+    if (copy.rank >= (this.copies.get(name)?.rank ?? 0)) this.copies.set(name, copy)
   }
 }
 
@@ -117,7 +119,10 @@ export class SlotMerge {
     const copies = this.slots.flatMap(slot =>
       slot.states.has('owned') ? [] : [...(slot.copies?.values() ?? [])],
     )
-    for (const { entry } of copies) writer.raw(Buffer.from(entry, 'latin1'), 0, entry.length)
+    for (const [db, some] of Map.groupBy(copies, ({ db }) => db)) {
+      writer.selectDb(db)
+      for (const { entry } of some) writer.raw(Buffer.from(entry, 'latin1'), 0, entry.length)
+    }
     return copies.length
   }
 
@@ -158,8 +163,7 @@ export class ShardPart implements Witness {
     this.isAtSnapshot = false
   }
 
-  deletion(args: Args): void {
-    const db = this.server.keyspace.databases[0]!
+  deletion(db: Database, args: Args): void {
     for (let i = 1; this.deleted !== null && i < args.argc; i++) {
       if (db.peek(args, i) === 0 || !this.merge.matches(db)) continue
       const slot = slotOf(db)
@@ -225,10 +229,10 @@ export class Copier {
     this.encoded = ''
     writeKey(this.image, db)
     this.image.flush()
-    return { slot, key, rank, entry: this.encoded }
+    return { slot, db: db.index, key, rank, entry: this.encoded }
   }
 }
 
-export function slotOf({ records }: Database): number {
-  return keySlot(records.bytes, records.keyAt, records.keyLength)
+export function slotOf({ index, records }: Database): number {
+  return slotOfKey(index, records.bytes, records.keyAt, records.keyLength)
 }

@@ -71,7 +71,7 @@ export class Copy extends KeyTask {
   private addPayload(batch: Batch, { key, data, expiry }: Whole): void {
     const { destinations, target } = this.route
     const isPaged = data.length > WHOLE_PAYLOAD_MAX && data.charCodeAt(0) === TYPE_MODULE_2
-    if (!isPaged || !destinations[target.shardOf(key)]!.takesChunks)
+    if (!isPaged || !destinations[target.shardOf(batch.db, key)]!.takesChunks)
       return batch.add(key, ['RESTORE', key, expiry === NEVER ? '0' : expiry, data, 'REPLACE', 'ABSTTL'])
     const list = chunkListOf(slotOfName(key), randomUUID())
     for (let at = 0; at < data.length; at += CHUNK_BYTES)

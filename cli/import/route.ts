@@ -59,6 +59,7 @@ export class Route implements Disposable {
       destinations.map(({ session }) => session),
       new Pace(),
     )
+    await Promise.all([this.source.locateDatabases(), this.target.locateDatabases()])
     // Otherwise every key would count as just used when the source evicts.
     const replies = await this.source.askAll('CLIENT', 'NO-TOUCH', 'ON')
     this.source.can.spareAccessTimes = replies.every(reply => reply === 'OK')

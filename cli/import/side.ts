@@ -1,6 +1,6 @@
 /** The source or the target as one keyspace: a request goes to the shard and the database of its key. */
 import { randomUUID } from 'node:crypto'
-import { SLOT_COUNT, slotOfName } from '../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT, slotOfDatabase, slotOfName } from '../../shared/bytes/key-slot.ts'
 import { type Info, readInfo } from '../deployment/info.ts'
 import { sleep, wallMs } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
@@ -57,6 +57,8 @@ export class Side {
   private readonly owners = new Uint16Array(SLOT_COUNT)
   private readonly selected: number[]
   private readonly usable = new Set([0])
+  /** A cluster of Holdfast has each database other than 0 on one shard. That of Valkey spreads them all. */
+  private keepsDatabasesWhole = false
   private paidBytes = 0
   private commands = 0
   private sentBytes = 0
@@ -79,9 +81,21 @@ export class Side {
     return { commands: this.commands, sentBytes: this.sentBytes, receivedBytes: this.paidBytes }
   }
 
+  /** Before any request in a database other than 0. Without INFO, the shards that lack one tell by MOVED. */
+  async locateDatabases(): Promise<void> {
+    if (!this.isCluster) return
+    await this.askAll('CLIENT', 'CAPA', 'databases')
+    this.keepsDatabasesWhole = (await this.infos('server')).some(({ isOurs }) => isOurs)
+    for (const session of this.keepsDatabasesWhole ? [] : this.sessions) {
+      const there = new Pipeline().add(['SELECT', '1']).add(['SCAN', '0', 'COUNT', '1']).add(['SELECT', '0'])
+      if (errorIn((await session.exchange(there))[1])?.startsWith('MOVED ')) this.keepsDatabasesWhole = true
+    }
+  }
+
   async examine(): Promise<void> {
     const key = randomUUID()
-    const refusal = async (...words: string[]) => errorIn(await this.probe(this.shardOf(key), ...words)) ?? ''
+    const refusal = async (...words: string[]) =>
+      errorIn(await this.probe(this.shardOf(0, key), ...words)) ?? ''
     const allows = async (...words: string[]) => /^$|^NOPERM.* access /.test(await refusal(...words))
     this.can.dump = await allows('DUMP', key)
     this.can.measure = await allows('MEMORY', 'USAGE', key)
@@ -97,8 +111,14 @@ export class Side {
     this.aheadMs = ms - Math.min(Math.max(ms, before), wallMs()) || 0
   }
 
-  shardOf(key: string): number {
-    return this.sessions.length === 1 ? 0 : this.owners[slotOfName(key)]!
+  shardOf(db: number, key: string): number {
+    if (this.sessions.length === 1) return 0
+    return this.owners[db !== 0 && this.keepsDatabasesWhole ? slotOfDatabase(db) : slotOfName(key)]!
+  }
+
+  /** Those that may have keys of a database. */
+  shardsOf(db: number): number[] {
+    return db !== 0 && this.keepsDatabasesWhole ? [this.shardOf(db, '')] : [...this.sessions.keys()]
   }
 
   async exchange(shard: number, db: number, requests: Pipeline, room?: number): Promise<Value[]> {
@@ -171,7 +191,7 @@ export class Side {
     const lines = (await this.keyspace()) ?? []
     let sum = lines.reduce((sum, { db, keys }) => sum + (dbs.includes(db) ? keys : 0), 0)
     for (const db of lines.length > 0 ? [] : dbs)
-      for (const shard of this.sessions.keys()) sum += Number(await this.ask(shard, db, 'DBSIZE'))
+      for (const shard of this.shardsOf(db)) sum += Number(await this.ask(shard, db, 'DBSIZE'))
     return sum
   }
 
@@ -189,8 +209,7 @@ export class Side {
             'a source URL that ends in /0 copies only database 0.',
         )
       }
-      for (const shard of this.sessions.keys())
-        if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
+      for (const shard of this.shardsOf(db)) if ((await this.ask(shard, db, 'DBSIZE')) !== '0') found.add(db)
     }
     return [...found]
   }
@@ -210,7 +229,7 @@ export class Side {
 
   async whyNotDatabase(db: number): Promise<string | null> {
     if (this.usable.has(db)) return null
-    for (const shard of this.sessions.keys()) {
+    for (const shard of this.shardsOf(db)) {
       const there = new Pipeline().add(['SELECT', String(db)]).add(['SELECT', '0'])
       const error = errorIn((await this.exchange(shard, 0, there))[0])
       if (error !== null) return error
@@ -224,7 +243,7 @@ export class Side {
     if (!this.can.expireFields) return false
     const hasNone = ({ databases }: Info): boolean =>
       databases.some(each => each.db === db && each.withExpiringFields === 0)
-    return !(await this.infos('keyspace')).every(hasNone)
+    return !(await Promise.all(this.shardsOf(db).map(shard => this.info(shard, 'keyspace')))).every(hasNone)
   }
 
   get expiryCommand(): string {
@@ -238,7 +257,8 @@ export class Side {
 
   async *scan(dbs: readonly number[], count: number): AsyncGenerator<[db: number, keys: string[]]> {
     for (const db of dbs)
-      for (const [shard, { where }] of this.sessions.entries()) {
+      for (const shard of this.shardsOf(db)) {
+        const { where } = this.sessions[shard]!
         let cursor = '0'
         do {
           const reply = await this.ask(shard, db, 'SCAN', cursor, 'COUNT', String(count))
@@ -260,7 +280,7 @@ export class Batch {
   /** The key of each request. */
   readonly keys: string[] = []
   private readonly side: Side
-  private readonly db: number
+  readonly db: number
   private readonly parts: { readonly requests: Pipeline; readonly places: number[] }[]
 
   constructor(side: Side, db: number) {
@@ -274,7 +294,7 @@ export class Batch {
   }
 
   add(key: string, words: readonly string[]): void {
-    const { requests, places } = this.parts[this.side.shardOf(key)]!
+    const { requests, places } = this.parts[this.side.shardOf(this.db, key)]!
     requests.add(words)
     places.push(this.keys.push(key) - 1)
   }

@@ -51,7 +51,8 @@ export async function announce(session: Session, wantsLog: boolean): Promise<voi
   await session.call('REPLCONF', 'capa', 'eof')
   if (!wantsLog) await session.call('REPLCONF', 'rdb-only', '1')
   // Otherwise it would be taken for a Redis 7, which lacks some types.
-  else if (info.isOurs) await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks')
+  else if (info.isOurs)
+    await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks', 'capa', 'databases')
 }
 
 /** A snapshot has a length, or ends with a mark. Empty lines come while the server prepares it. */

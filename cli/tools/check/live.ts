@@ -155,6 +155,7 @@ async function scanTypes(session: Session, info: Info, findings: Findings): Prom
   }
   try {
     for (const { db } of info.databases) {
+      if (db !== 0 && info.isCluster) await session.request(['CLIENT', 'CAPA', 'databases'])
       if (db !== 0) must(await session.request(['SELECT', String(db)]))
       let cursor = '0'
       do {

@@ -85,7 +85,9 @@ export class Client {
       if (failure instanceof Mistake && !(failure instanceof NoPassword)) throw failure
       for (const words of this.greetings.values()) await setUp(...words)
       if (options.resp3 && !this.greetings.has('hello')) await setUp('HELLO', '3')
-      if (this.db !== 0) await setUp('SELECT', String(this.db))
+      const refusal = this.db === 0 ? null : await session.errorOf('SELECT', String(this.db))
+      if (refusal?.includes('cluster mode')) await session.errorOf('CLIENT', 'CAPA', 'databases')
+      if (refusal !== null) await setUp('SELECT', String(this.db))
     } catch (error) {
       this.close()
       throw error

@@ -9,7 +9,7 @@ import type { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { type, typeOf } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import type { Values } from '../../../server/values/values.ts'
-import { keySlot } from '../../../shared/bytes/key-slot.ts'
+import { keySlot, slotOfDatabase, slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { catchUp } from '../../backups/catch-up.ts'
 import { type Info, readInfo } from '../../deployment/info.ts'
 import { randomHex } from '../../io/ports.ts'
@@ -48,6 +48,8 @@ export class Destination {
   pending: string | null = null
   /** The databases that the restore is about; null for all. */
   dbs: Scope['dbs'] = null
+  /** Whether its cluster keeps each database other than 0 in one slot. Valkey spreads them like database 0. */
+  keepsDatabasesWhole = false
   /** Null outside a cluster. */
   private readonly slots: Slots
   /** Whether it reads wide edges (docs/internals/rdb.md). */
@@ -101,6 +103,7 @@ export class Destination {
       const primary = `${info.link?.host}:${info.link?.port}`
       throw new Mistake(`${session.where} is a replica; name its primary, ${primary}, or a sentinel.`)
     }
+    if (slots !== null && info.isOurs) await session.call('CLIENT', 'CAPA', 'databases')
     const limits = [
       await setting(session, 'proto-max-bulk-len'),
       await setting(session, 'client-query-buffer-limit'),
@@ -120,7 +123,17 @@ export class Destination {
     const isApart = slots !== null && this.slots?.isDisjointFrom(slots) === true
     if (flushes && slots !== null && !isApart && this.slots?.isSubsetOf(slots) === false)
       throw new Mistake(`${this.session.where} has got slots that were not flushed; use --merge.`)
-    this.dbs = isApart ? [] : dbs
+    const isItsOwn = (db: number): boolean => (this.isSpread(db) ? !isApart : this.has(db))
+    this.dbs = dbs?.filter(isItsOwn) ?? (isApart ? [] : null)
+  }
+
+  private isSpread(db: number): boolean {
+    return db === 0 || !this.keepsDatabasesWhole
+  }
+
+  /** Whether keys of that database belong here. */
+  private has(db: number): boolean {
+    return this.slots === null || this.isSpread(db) || this.slots.has(slotOfDatabase(db))
   }
 
   /** Waits until its backups have the present state, and returns their timeline; undefined if they lag. */
@@ -133,15 +146,15 @@ export class Destination {
     return this.slots !== null
   }
 
-  takes({ bytes, off, len }: Pick<ByteSlice, 'bytes' | 'off' | 'len'>): boolean {
-    return this.slots === null || this.slots.has(keySlot(bytes, off, len))
+  takes(db: number, { bytes, off, len }: Pick<ByteSlice, 'bytes' | 'off' | 'len'>): boolean {
+    return this.slots === null || this.slots.has(slotOfKey(this.isSpread(db) ? 0 : db, bytes, off, len))
   }
 
   /** A key of this server that nobody uses. */
   private unusedKey(): string {
     for (;;) {
       const key = randomHex(18)
-      if (this.takes({ bytes: Buffer.from(key), off: 0, len: key.length })) return key
+      if (this.takes(0, { bytes: Buffer.from(key), off: 0, len: key.length })) return key
     }
   }
 
@@ -186,9 +199,13 @@ export class Destination {
   async dryRun(contents: Contents, needs: Needs, flushes: boolean): Promise<void> {
     const { session } = this
     const getsRoom = flushes || this.pending !== null
-    for (const db of contents.byDb.keys()) {
+    for (const db of contents.byDb.keys().filter(db => this.has(db))) {
+      if (!this.isSpread(db) && !this.before.isOurs)
+        throw this.cannot(`it has the slot of database ${db}, which only a node of Holdfast can hold here`)
       const error = await session.errorOf('SELECT', String(db))
-      if (error !== null) throw this.cannot(`it refuses database ${db} (${error})`)
+      if (error === null) continue
+      const unknown = this.isSpread(db) ? null : await session.errorOf('CLIENT', 'CAPA', 'databases')
+      throw this.cannot(`it refuses database ${db} (${unknown ?? error})`)
     }
     if (needs.longestString > this.maxBulkBytes) {
       throw this.cannot(`a string of ${size(needs.longestString)} ${ABOVE_LIMIT}`)

@@ -32,6 +32,7 @@ export class Destinations implements Disposable {
       if (flags.replace && !isWhole) throw new Mistake(NO_REPLACE)
       for (const primary of await primariesWith(address, target))
         this.all.push(await Destination.open(primary.address, primary.target, new Set(primary.slots)))
+      for (const each of this.all) each.keepsDatabasesWhole = this.all.some(({ before }) => before.isOurs)
     } else if (single instanceof Mistake) throw single
     else this.all.push(single)
   }

@@ -40,7 +40,7 @@ export async function indexBytes(
   const idle = total()
   const seen = indexes.map(() => 0)
   const visit = ({ key, value, expireAtMs }: Visited): void => {
-    if (value instanceof ByteSlice || !destination.takes(key) || destination.hasPassed(expireAtMs)) return
+    if (value instanceof ByteSlice || !destination.takes(0, key) || destination.hasPassed(expireAtMs)) return
     const name = latin1(key.bytes, key.off, key.len)
     const takers = indexes.filter((index, at) => index.covers(name) && seen[at]!++ % every === 0)
     if (takers.length === 0) return

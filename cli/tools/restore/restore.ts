@@ -233,8 +233,8 @@ async function inspect(
     return { destination, needs, footprint: new Footprint(destination) }
   })
   const visit = (visited: Visited) => {
-    const { key, value, bytes, expireAtMs } = visited
-    const { destination, needs, footprint } = parts.find(part => part.destination.takes(key))!
+    const { db, key, value, bytes, expireAtMs } = visited
+    const { destination, needs, footprint } = parts.find(part => part.destination.takes(db, key))!
     if (destination.hasPassed(expireAtMs)) return
     needs.keys++
     footprint.add(visited)
@@ -294,7 +294,7 @@ async function transfer(
   )
   const parts = destinations.map(destination => new Requests(destination, flags))
   const visit = (visited: Visited): void =>
-    parts.find(part => part.destination.takes(visited.key))!.add(visited)
+    parts.find(part => part.destination.takes(visited.db, visited.key))!.add(visited)
   const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
     const afterPiece = async (done: number) => {
       for (const part of parts) await part.pace()

@@ -73,7 +73,7 @@ export class Footprint {
   add(visited: Visited): void {
     if (!this.isLimited) return
     const { db, key } = visited
-    const table = this.destination.isShard ? keySlot(key.bytes, key.off, key.len) : db
+    const table = this.destination.isShard && db === 0 ? keySlot(key.bytes, key.off, key.len) : -db
     const bytes = this.bytesOf(visited)
     this.counts.set(table, (this.counts.get(table) ?? 0) + 1)
     this.records += bytes
@@ -177,7 +177,7 @@ async function bytesInBoth(
   const asked: number[] = []
   let [bytes, db] = [0, -1]
   const visit = (visited: Visited): void => {
-    if (!destination.takes(visited.key) || destination.hasPassed(visited.expireAtMs)) return
+    if (!destination.takes(visited.db, visited.key) || destination.hasPassed(visited.expireAtMs)) return
     if (visited.db !== db) {
       db = visited.db
       session.send(['SELECT', String(db)])

@@ -10,25 +10,26 @@ import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
 import { textsOf } from '../../../../server/search/words.ts'
 import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
-import { slotOfArgument } from '../../../../shared/command/argument-slot.ts'
+import { slotOfDatabase } from '../../../../shared/bytes/key-slot.ts'
+import { slotOfArgument, usesDatabase } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 
-const TAG = 'Give the keys one hash tag, as in {user:1}:name and {user:1}:cart'
-const PREFIX = 'Use database 0, with a prefix for the keys.'
+const DATABASE = 'Use a database other than 0 (/1 in the URL), which lives on one shard, as suits a job queue'
+const WAYS = `${DATABASE}. Or give the keys one hash tag, as in {user:1}:name and {user:1}:cart`
 
 /** What is wrong, and the remedy. */
 export const REASONS = {
-  slots: ['has keys of several slots', `${TAG}.`],
+  slots: ['has keys of several slots', `${WAYS}.`],
   spans: [
     'has keys of several slots',
-    `${TAG}. If it need not be atomic, give the proxy 'cross-shard-writes yes'.`,
+    `${WAYS}. If it need not be atomic, give the proxy 'cross-shard-writes yes'.`,
   ],
   undeclared: [
     'uses a key outside the slot of the keys that it declares',
-    `${TAG}, and declare at least one of them.`,
+    `${WAYS}, and declare at least one of them.`,
   ],
-  pattern: ['has a BY or GET pattern that may leave the slot of its key', `${TAG}, also in the pattern.`],
+  pattern: ['has a BY or GET pattern that may leave the slot of its key', `${WAYS}, also in the pattern.`],
   inScript: ['in a script would cover only one shard', 'Send it by itself.'],
   noCluster: ['has a script with the flag no-cluster', 'Rewrite the script for one slot.'],
   inTransaction: ['cannot be part of a transaction', 'Send it by itself.'],
@@ -37,7 +38,8 @@ export const REASONS = {
     'seems to be in one pipeline, with keys of two slots',
     "With 'pipeline-order release', others may see the second write first. If that matters, await the first.",
   ],
-  database: ['needs a database other than 0', PREFIX],
+  databases: ['uses two databases, which may be on different shards', 'Keep those keys in one database.'],
+  select: ['changes the database of a transaction or script', 'Select the database before it begins.'],
 } as const
 
 export interface Objection {
@@ -81,15 +83,18 @@ export class Judge {
   private transaction: Place[] | null = null
   /** The last script that it has run. Each run is objected to once. */
   private script: { readonly subject: string; readonly place: Place | undefined } | null = null
+  /** That in which the open transaction, or else the last request, has begun. */
+  private db = 0
   private readonly object: (objection: Objection) => void
 
   constructor(object: (objection: Objection) => void) {
     this.object = object
   }
 
-  request(entry: CommandEntry, args: Args): void {
+  request(entry: CommandEntry, args: Args, db: number): void {
     const { flags, name, route } = entry
-    const places = placesOf(entry, args)
+    if (this.transaction === null) this.db = db
+    const places = placesOf(entry, args, this.db)
     if ((flags & flagBit.no_mandatory_keys) !== 0)
       this.script = { subject: spelling(entry), place: places[0] }
     if (route === 'transaction' || name === 'reset') return this.step(name, places)
@@ -102,12 +107,15 @@ export class Judge {
   call(entry: CommandEntry, args: Args): void {
     const { script } = this
     if (script === null) return
+    const { db } = this
     const { place } = script
-    const places = placesOf(entry, args)
-    const stray = places.find(({ slot }) => slot !== place?.slot)
+    const places = placesOf(entry, args, db)
+    const isAtHome = db !== 0 && usesDatabase(entry)
+    const stray = places.find(({ slot }) => slot !== (db === 0 ? place?.slot : slotOfDatabase(db)))
     const coversAll =
       entry.route === 'cursor' || entry.route?.startsWith('slots:') || asksAllShards(entry, args)
-    const reason = coversAll ? 'inScript' : reasonOfNode(entry, args)
+    const own = changesDatabase(entry, args, db) ? 'select' : reasonOfNode(entry, args, db)
+    const reason = coversAll && !isAtHome ? 'inScript' : own
     if (reason !== null) this.object({ reason, subject: spelling(entry), keys: keysOf(places) })
     else if (stray === undefined) return
     else this.object({ reason: 'undeclared', subject: script.subject, keys: keysOf([place, stray]) })
@@ -115,12 +123,16 @@ export class Judge {
   }
 
   private reasonAgainst(entry: CommandEntry, args: Args, places: Place[]): Objection['reason'] | null {
+    const { db } = this
     const { route } = entry
     const isQueued = this.transaction !== null
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
-    if (isQueued && !fitsAnySlot(entry, args) && !decidesSlot(entry)) return 'inTransaction'
-    if (isQueued && asksAllShards(entry, args)) return 'inTransaction'
-    const reason = reasonOfNode(entry, args)
+    if (isQueued && changesDatabase(entry, args, db)) return 'select'
+    if (isQueued && !(db !== 0 && usesDatabase(entry))) {
+      if (!fitsAnySlot(entry, args, db) && !decidesSlot(entry)) return 'inTransaction'
+      if (asksAllShards(entry, args)) return 'inTransaction'
+    }
+    const reason = reasonOfNode(entry, args, db)
     if (reason !== null || places.length < 2) return reason
     if (!route?.startsWith('split')) return 'slots'
     return route.startsWith('split-atomic') && !isQueued ? 'spans' : null
@@ -152,20 +164,18 @@ function asksAllShards({ name, route }: CommandEntry, args: Args): boolean {
 }
 
 /** What a node of a cluster refuses, whoever sends it. */
-function reasonOfNode({ name }: CommandEntry, args: Args): Objection['reason'] | null {
+function reasonOfNode({ name }: CommandEntry, args: Args, db: number): Objection['reason'] | null {
   switch (name) {
-    case 'select':
-      return args.integer(1) > 0 ? 'database' : null
     case 'move':
     case 'swapdb':
-      return 'database'
+      return 'databases'
     case 'copy':
       for (let i = 3; i + 1 < args.argc; i++)
-        if (args.is(i, 'DB') && args.integer(i + 1) > 0) return 'database'
+        if (args.is(i, 'DB') && args.integer(i + 1) !== db) return 'databases'
       return null
     case 'sort':
     case 'sort_ro':
-      return sortLeavesSlot(args) ? 'pattern' : null
+      return db === 0 && sortLeavesSlot(args) ? 'pattern' : null
     case 'eval':
     case 'eval_ro':
     case 'script|load':
@@ -173,6 +183,10 @@ function reasonOfNode({ name }: CommandEntry, args: Args): Objection['reason'] |
     default:
       return null
   }
+}
+
+function changesDatabase({ name }: CommandEntry, args: Args, db: number): boolean {
+  return name === 'select' && args.integer(1) !== db
 }
 
 function sortLeavesSlot(args: Args): boolean {
@@ -187,11 +201,11 @@ function sortLeavesSlot(args: Args): boolean {
 }
 
 /** The request's first key or shard channel, and its first of another slot. */
-function placesOf(entry: CommandEntry, args: Args): Place[] {
+function placesOf(entry: CommandEntry, args: Args, db: number): Place[] {
   const { at, count } = routedArguments(entry, args)
   const places: Place[] = []
   for (let i = 0; i < count && places.length < 2; i++) {
-    const slot = slotOfArgument(args, at[i]!)
+    const slot = db !== 0 && usesDatabase(entry) ? slotOfDatabase(db) : slotOfArgument(args, at[i]!)
     if (slot !== places[0]?.slot) places.push({ slot, key: args.text(at[i]!) })
   }
   return places

@@ -6,6 +6,7 @@
 
 import { Kind, kindOf } from '../../../../proxy/core/shards/order.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
+import { slotOfDatabase } from '../../../../shared/bytes/key-slot.ts'
 import { slotOfArgument } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
@@ -24,7 +25,7 @@ export class Pipelines {
     this.object = object
   }
 
-  request(entry: CommandEntry, args: Args, atUs: number): void {
+  request(entry: CommandEntry, args: Args, db: number, atUs: number): void {
     const last = atUs - this.heardAtUs <= PIPELINED_US ? this.last : null
     const { flags, name } = entry
     this.heardAtUs = atUs
@@ -32,7 +33,7 @@ export class Pipelines {
     if (/^(multi|exec|discard|reset)$/.test(name)) this.isInTransaction = name === 'multi'
     const { at, count } = routedArguments(entry, args)
     if (count === 0 || (flags & (flagBit.write | flagBit.no_mandatory_keys)) === 0) return
-    const [key, slot] = [args.text(at[0]!), slotOfArgument(args, at[0]!)]
+    const [key, slot] = [args.text(at[0]!), db === 0 ? slotOfArgument(args, at[0]!) : slotOfDatabase(db)]
     const kind = this.isInTransaction ? Kind.acquire : kindOf(entry, args)
     if (kind !== Kind.read) this.last = kind < Kind.acquire ? { entry, key, slot } : null
     if (last === null || last.slot === slot || kind !== Kind.value) return

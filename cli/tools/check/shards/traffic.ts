@@ -101,8 +101,8 @@ export class Traffic {
     if (db !== 0) connection.requests.set(db, (connection.requests.get(db) ?? 0) + 1)
     connection.learnFrom(entry, args)
     if (entry.route === 'transaction' && from.startsWith('unix:')) this.hasUnixTransactions = true
-    else connection.judge.request(entry, args)
-    connection.pipelines.request(entry, args, atUs)
+    else connection.judge.request(entry, args, db)
+    connection.pipelines.request(entry, args, db, atUs)
   }
 
   /** Takes the reply to CLIENT LIST, which also shows what a connection has set before the watch. */
