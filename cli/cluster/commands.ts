@@ -2,6 +2,7 @@
 
 import { isAdvisory } from '../../shared/health/verdict.ts'
 import { type Cluster, type ClusterNode, type ClusterShard, isSyncing } from '../deployment/model.ts'
+import { releaseInAim } from '../hints.ts'
 import { nowMs, ports, sleep } from '../io/ports.ts'
 import { Mistake } from '../mistake.ts'
 import { runJob } from '../operation/command.ts'
@@ -25,11 +26,13 @@ import { recover } from './recover.ts'
 import { clusterReport, describeCluster } from './report.ts'
 import { type Moving, moveText, planOf, resharding } from './reshard.ts'
 import { removeNodes } from './shrink.ts'
+import { describeSizes, measureSlots, plannerByMemory } from './slot-sizes.ts'
 import { isStopped, seedOf, UNASSIGNED } from './stops.ts'
 
 interface Flags extends JobFlags, Moving, Waivers {
   readonly replicas: number
   readonly of?: string
+  readonly by?: 'slots' | 'memory'
   readonly weight?: [node: string, weight: number][]
   /** The shards for `fix`. For `failover` it only counts whether it is given. */
   readonly acceptLoss?: string
@@ -197,6 +200,11 @@ export function removeNamed(argument: string, names: string[], flags: Flags): Pr
 
 export function rebalanceCluster(argument: string, flags: Flags): Promise<void> {
   const job = async (op: Operation): Promise<void> => {
+    if (flags.by === 'memory' && !op.dryRun && releaseInAim() !== null) {
+      throw new Mistake(
+        "Nothing was changed, because the chart's manager keeps the numbers of slots even, and would undo this.",
+      )
+    }
     const cluster = await servingCluster(op)
     const weights = new Map<string, number>()
     for (const [name, weight] of flags.weight ?? []) {
@@ -206,9 +214,13 @@ export function rebalanceCluster(argument: string, flags: Flags): Promise<void> 
       if (weights.has(primary.id)) throw new Mistake(`${primary.where} has two weights.`)
       weights.set(primary.id, weight)
     }
-    const moves = planOf(cluster, weights).map(move => moveText(cluster, move))
-    for (const line of moves.length > 0 ? moves : ['No slot has to move.']) op.tell(line)
-    const step = await resharding(op, cluster, weights, planBalance, flags)
+    const sizes = flags.by === 'memory' ? await measureSlots(op, cluster) : undefined
+    const planner = sizes ? plannerByMemory(cluster, weights, sizes) : planBalance
+    const moves = planOf(cluster, weights, planner)
+    for (const line of sizes ? describeSizes(cluster, moves, sizes) : []) op.tell(line)
+    for (const move of moves) op.tell(moveText(cluster, move))
+    if (moves.length === 0) op.tell('No slot has to move.')
+    const step = await resharding(op, cluster, weights, planner, { ...flags, sizes })
     await op.within({ tell: undefined }).perform([step])
   }
   // Its dry run prints only the moves, one in each line.

@@ -1,5 +1,5 @@
 /* `holdfast cluster` and its subcommands. Their code is loaded when one runs. */
-import { Argument, type Command, InvalidArgumentError } from 'commander'
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { addJobFlags } from '../operation/flags.ts'
 import { addLoginFlags, wholeNumber } from '../tools/flags.ts'
@@ -45,7 +45,8 @@ export function addCluster(program: Command): void {
   moving('remove-node', 'remove nodes; a primary first hands over to a replica, or gives its slots away')
     .argument('<nodes...>', NODE)
     .action((target, nodes, flags) => run(async () => (await commands()).removeNamed(target, nodes, flags)))
-  moving('rebalance', 'divide the slots evenly, or by weight')
+  moving('rebalance', 'divide the slots or their memory evenly, or by weight')
+    .addOption(new Option('--by <measure>', 'what to even out').choices(['slots', 'memory']).default('slots'))
     .option('--weight <node=number>', "a shard's weight, else 1, or 0 without slots; may be repeated", weight)
     .action((target, flags) => run(async () => (await commands()).rebalanceCluster(target, flags)))
   change('failover', 'make a replica the primary of its shard, without losing writes')

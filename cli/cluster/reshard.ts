@@ -36,12 +36,14 @@ const RETRY_MS = 300
 /** By the ID of any node of a shard. A shard without one has 1 if it has slots, else 0. */
 export type Weights = ReadonlyMap<string, number>
 
-type Planner = (holdings: readonly Holding[]) => Move[]
+export type Planner = (holdings: readonly Holding[]) => Move[]
 
 /** How slots may move. */
 export interface Moving {
   /** Also to a shard that is likely to exceed its `maxmemory` with them. */
   readonly ignoreMemory?: boolean | undefined
+  /** The bytes of each slot, if they have been measured. */
+  readonly sizes?: Float64Array | undefined
 }
 
 /**
@@ -59,7 +61,8 @@ export async function resharding(
 ): Promise<Step> {
   const moves = planOf(cluster, weights, planner)
   // A real run looks again when the cluster is at rest, and tells of evictions then.
-  if (!moving.ignoreMemory) refuseOverflow(op.dryRun ? op : op.within({ tell: undefined }), cluster, moves)
+  if (!moving.ignoreMemory)
+    refuseOverflow(op.dryRun ? op : op.within({ tell: undefined }), cluster, moves, moving.sizes)
   await mindMoves(op, cluster, moves, joining)
   const texts = moves.map(move => moveText(cluster, move))
   const what = moves.length === 0 ? 'Wait until no slot moves.' : `Move ${texts.join('; ')}.`
@@ -75,7 +78,7 @@ export async function reshard(
   op: Operation,
   weights: Weights,
   planner: Planner = planBalance,
-  { ignoreMemory }: Moving = {},
+  { ignoreMemory, sizes }: Moving = {},
 ): Promise<void> {
   const byNode = spread(await op.cluster(), weights)
   // A migration of an earlier run may end between a survey and its question about migrations.
@@ -86,7 +89,7 @@ export async function reshard(
     const [open] = openSlots(cluster)
     const moves = planner(holdingsOf(cluster, byNode))
     const left = moves.reduce((sum, { slots }) => sum + slots.length, 0)
-    if (total === 0 && !ignoreMemory) refuseOverflow(op, cluster, moves)
+    if (total === 0 && !ignoreMemory) refuseOverflow(op, cluster, moves, sizes)
     total = Math.max(total, left)
     let moved = total - left
     if (total > 0) op.options.progress?.(moved, total)
@@ -106,12 +109,14 @@ export async function reshard(
 
 /**
  * A shard that is full fails the move half way, unless it may evict any key: a cache is always full. Slots
- * are taken to be equally large.
+ * that have not been measured are taken to be equally large.
  */
-function refuseOverflow(op: Operation, cluster: Cluster, moves: readonly Move[]): void {
+function refuseOverflow(op: Operation, cluster: Cluster, moves: readonly Move[], sizes?: Float64Array): void {
   const bytesOf = ({ from, slots }: Move): number =>
-    ((infoOf(shardOf(cluster, from)!.primary).memory.dataset || 0) * slots.length) /
-    shardOf(cluster, from)!.slots.length
+    sizes
+      ? slots.reduce((sum, slot) => sum + sizes[slot]!, 0)
+      : ((infoOf(shardOf(cluster, from)!.primary).memory.dataset || 0) * slots.length) /
+        shardOf(cluster, from)!.slots.length
   for (const [to, incoming] of Map.groupBy(moves, move => move.to)) {
     const more = Math.round(incoming.reduce((sum, move) => sum + bytesOf(move), 0))
     const { primary } = shardOf(cluster, to)!

@@ -123,4 +123,5 @@ test('in a cluster the tools need no node', async () => {
   for (const line of ['status', 'cluster check']) expect((await exec(line)).out).toContain('0-8191')
   const node = at(cluster.servers[1]!)
   expect(await exec(`cluster remove-shard ${node} ${node}`)).toMatchObject(refusal('--set cluster.shards='))
+  expect(await exec('cluster rebalance --by memory')).toMatchObject(refusal('would undo this'))
 })

@@ -3,6 +3,7 @@
  * memory takes neither a request for each key nor any state here. It touches and expires no key.
  */
 import { EVERY_DATABASE } from '../../../../shared/acl/database-rules.ts'
+import { slotOfKey } from '../../../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../../../shared/bytes/text.ts'
 import { clientState } from '../../../../shared/client/client.ts'
 import { command } from '../../../../shared/command/command.ts'
@@ -32,6 +33,7 @@ export const memoryScan = command<ServerContext>({
   syntax: 'db:integer cursor:integer',
   details: [
     'The reply: next cursor, keys, bytes, rows of (key, type, bytes), rows of (prefix, keys, bytes).',
+    'In a cluster, rows of (slot, bytes) follow.',
   ],
   flags: ['admin', 'noscript'],
   tips: ['nondeterministic_output'],
@@ -58,6 +60,7 @@ export const memoryScan = command<ServerContext>({
     )
     const biggest = new BigKeys(server, BIGGEST)
     const prefixes = new Map<string, Prefix>()
+    const slots = new Map<number, number>()
     let total = 0
     for (let i = 0; i < refs.count; i++) {
       const ref = refs.fetch(arena, i)
@@ -67,10 +70,13 @@ export const memoryScan = command<ServerContext>({
       sums[1]++
       sums[2] += bytes
       total += bytes
+      if (!server.inCluster) continue
+      const slot = slotOfKey(db.index, records.bytes, records.keyAt, records.keyLength)
+      slots.set(slot, (slots.get(slot) ?? 0) + bytes)
     }
     const keys = biggest.found.map(({ key, type, bytes }) => [key, type, bytes])
     const sums = [...prefixes.values()].sort((a, b) => b[2] - a[2]).slice(0, PREFIXES)
-    write(reply, [String(next), refs.count, total, keys, sums])
+    write(reply, [String(next), refs.count, total, keys, sums, ...(server.inCluster ? [[...slots]] : [])])
   },
 })
 
