@@ -112,6 +112,7 @@ test('a backup has a file for each shard, and a restore gives each key to its sh
   const held = (name: string) =>
     secrets.filter(secret => readFileSync(join(directory, name)).includes(secret))
   expect(Object.fromEntries(files.map(name => [name, held(name)]))).toEqual({
+    'all.rdb': [],
     'all.0-5460.rdb': ['secret 0'],
     'all.5461-10922.rdb': ['secret 1'],
     'all.10923-16383.rdb': ['secret 2'],

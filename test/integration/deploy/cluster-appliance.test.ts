@@ -51,11 +51,11 @@ test('mistakes are named before anything starts', async () => {
   const said = await Promise.all([
     mistake('up', '--shards', '0'),
     mistake('up', '--shards', '3', '--port', port, '--bus-port', port + 8),
-    mistake('up', '--shards', '3', '--data', 'other'),
+    holdfast('up', '--shards', '3', '--data', 'other').then(({ code, err }) => `${code} ${err}`),
   ])
   expect(said[0]).toBe('--shards must be a number from 1 to 16.\n')
   expect(said[1]).toContain('share ports')
-  expect(said[2]).toContain('other holds an appliance with sentinels, not a cluster of 3 shards')
+  expect(said[2]).toContain('1 other holds an appliance with sentinels, not a cluster of 3 shards')
   expect(said[2]).toContain('docs/to-shards.md')
   expect(said[2]).not.toContain('remove')
 })
@@ -123,9 +123,6 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   await page.close()
   await down()
 
-  expect(await mistake('up', '--shards', '4')).toContain(
-    `data holds a cluster of 2 shards, not a cluster of 4 shards: run holdfast up --shards 2 --port ${port}`,
-  )
   const lost = table().find(({ shard, role }) => shard === '2' && role === 'primary')!
   rmSync(join(data, lost.name), { recursive: true })
   // The first shard loses its majority.

@@ -32,7 +32,8 @@ const CASES = {
     flag: 'EVAL #!lua\tflags=no-cluster\nreturn(1) 0',
     sort: 'SORT list BY weight:*',
     channels: 'SSUBSCRIBE a b',
-    select: 'SELECT 3; GET a',
+    select: 'MULTI; SELECT 3; GET a; EXEC',
+    move: 'SELECT 3; MOVE a 4',
     copy: 'COPY {x}1 {x}2 DB 1',
     node: 'MEMORY STATS',
   },
@@ -42,6 +43,7 @@ const CASES = {
     unwatched: 'WATCH a; UNWATCH; MULTI; GET b; PUBLISH news 1; PING; EXEC; GET a',
     discarded: 'WATCH a; MULTI; DISCARD; WATCH b',
     declared: `EVAL ${SET} 1 {s}1 {s}2`,
+    queue: `SELECT 3; MSET a 1 b 2; MULTI; RENAME a c; DBSIZE; EXEC; EVAL ${SET} 0 d; SORT list BY weight:*`,
     sorted: 'SORT {l} BY {l}:* GET #; SORT list BY nosort',
   },
 }
@@ -108,10 +110,10 @@ test('the check names what shards refuse, and the data, users and settings move 
   expect(out).toContain(/^blocker: RENAME .*\[/m.exec(page)![0].replace('12 times', '1 time'))
   expect(out).toMatch(/MSET has .*"a" and "b".*cross-shard-writes/)
   expect(out).toContain('LATENCY LATEST is about one node: 1 time')
-  expect(out).toContain('Database 3 has 0 keys and got 2 requests')
+  expect(out).toMatch(/^note: Database 3 has 3 keys .* whole on one shard/m)
   expect(out).toMatch(/ran earlier but not during the watch: .*SUNION \(1 time\)/)
-  // The cases, the database and LATENCY: none is of the deployment's own processes.
-  expect(out).toContain(`${refused.length + 2} things would be refused`)
+  // The cases and LATENCY: none is of the deployment's own processes.
+  expect(out).toContain(`${refused.length + 1} things would be refused`)
   expect(out + err).not.toMatch(/a-private-value|pass-of/)
 
   await operator.flushall()
