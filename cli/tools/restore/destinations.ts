@@ -14,8 +14,8 @@ import type { Origin } from './origin.ts'
 
 /** The second file of a backup would delete the keys of the first. */
 const NO_REPLACE =
-  'One file may have only one shard, so a cluster takes it only without --replace. Name the backup as ' +
-  'it was named when it was saved; or send FLUSHALL to each primary, and use --merge.'
+  'An RDB file may hold only one shard, so a cluster takes it only without --replace. For the backup of a ' +
+  'cluster, give the name that "holdfast backup" got. Or send FLUSHALL to each primary, and use --merge.'
 
 /** The primaries of a target, with a connection to each. */
 export class Destinations implements Disposable {

@@ -1,4 +1,4 @@
-/** What `holdfast restore` reads: an RDB file, the backup of a cluster, or something that it first makes one of. */
+/** What `holdfast restore` reads: an RDB file, a cluster's backup, or something that it first builds. */
 import { statSync } from 'node:fs'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import type { Recipient } from '../../backups/choice.ts'

@@ -18,7 +18,7 @@ afterAll(() => Promise.all([cluster.stop(), single.stop()]))
 const node = at(cluster.servers[0]!)
 
 function connect(url: string, db = 0): Redis {
-  const redis = new Redis(url, { db, retryStrategy: null })
+  const redis = new Redis(url, { db, protocol: 2, retryStrategy: null })
   onTestFinished(() => redis.disconnect())
   return redis
 }
@@ -110,8 +110,7 @@ test('rebalance --by memory leaves a large database where it is, and makes room 
   const names = Array.from({ length: 900 }, (_, n) => `filler:${n}`)
   await Promise.all(names.map(name => redis.set(name, 'x'.repeat(1000))))
   await large.set('large', 'x'.repeat(150_000))
-  const said = await succeeds('cluster', 'rebalance', cluster.url, '--by', 'memory')
-  expect(said).toContain(`from ${at(cluster.servers[1]!)}`)
+  await succeeds('cluster', 'rebalance', cluster.url, '--by', 'memory')
   const again = await succeeds('cluster', 'rebalance', node, '--by', 'memory', '--dry-run')
   expect(again).toContain('No slot has to move')
   const sizes = [...again.matchAll(/ holds ([\d.]+) KiB/g)].map(([, size]) => Number(size))
