@@ -1,5 +1,5 @@
 /** `rebalance --by memory`: measures the slots once, and holds on to the plan that follows from that. */
-import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
+import { SLOT_COUNT, slotOfDatabase } from '../../shared/bytes/key-slot.ts'
 import type { Cluster, ClusterNode } from '../deployment/model.ts'
 import { Mistake } from '../mistake.ts'
 import type { Operation } from '../operation/operation.ts'
@@ -54,13 +54,16 @@ export function plannerByMemory(cluster: Cluster, weights: Weights, sizes: Float
 /** A line for each shard: what it holds, and what it will. */
 export function describeSizes({ shards }: Cluster, moves: readonly Move[], sizes: Float64Array): string[] {
   const sum = (slots: readonly number[]): number => slots.reduce((all, slot) => all + sizes[slot]!, 0)
-  return shards.flatMap(({ primary: { id, where }, slots }) => {
+  return shards.flatMap(({ primary, slots }) => {
+    const { id, where } = primary
     const moved = (end: 'from' | 'to'): number =>
       sum(moves.flatMap(move => (move[end] === id ? move.slots : [])))
     const [before, after] = [sum(slots), sum(slots) - moved('from') + moved('to')]
     if (slots.length === 0 && after === 0) return []
     const largest = slots.reduce((a, b) => (sizes[b]! > sizes[a]! ? b : a), slots[0]!)
-    const most = 2 * sizes[largest]! > before ? `, ${size(sizes[largest]!)} of that in slot ${largest}` : ''
+    const whole = infoOf(primary).databases.find(({ db }) => db > 0 && slotOfDatabase(db) === largest)
+    const place = `slot ${largest}${whole ? ` (database ${whole.db})` : ''}`
+    const most = 2 * sizes[largest]! > before ? `, ${size(sizes[largest]!)} of that in ${place}` : ''
     return `${where} holds ${size(before)}${most}${after === before ? '' : `, and will hold ${size(after)}`}.`
   })
 }

@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
+import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { printable } from '../../../shared/bytes/printable.ts'
 import { primariesWith } from '../../cluster/primaries.ts'
 import { shell } from '../../io/ports.ts'
@@ -136,9 +137,12 @@ export class Client {
       if (isCluster) warn(`These are only the keys of the shard of ${this.session!.where}; -c lists all.`)
       return this.scanServer(pattern)
     }
-    for (const { address } of await primariesWith(this.address!, this.target)) {
+    for (const { address, slots } of await primariesWith(this.address!, this.target)) {
       this.close()
-      await this.connect(address)
+      const session = await this.connect(address)
+      // Holdfast keeps such a database on one shard, where Valkey spreads it.
+      const mayLack = this.db !== 0 && !slots.includes(slotOfDatabase(this.db))
+      if (mayLack && (await session.errorOf('SCAN', '0', 'COUNT', '1'))?.startsWith('MOVED ')) continue
       await this.scanServer(pattern)
     }
     return true

@@ -59,6 +59,8 @@ test('--replace makes a cluster or a server equal to the backup of a cluster', a
   await connect(cluster.url).call('FUNCTION', 'LOAD', LIBRARY)
   await connect(cluster.url).call('FT.CREATE', 'docs', 'PREFIX', 1, 'doc:', 'SCHEMA', 'name', 'TEXT')
   saved = await contentsOf(cluster.url)
+  const scan = ['cli', '-c', '-p', cluster.servers[0]!.port, '-n', 1, '--scan', '--pattern', 'doc:*']
+  expect(await succeeds(...scan)).toBe('doc:1\n')
   await succeeds('backup', 'monday.rdb', cluster.url)
   expect(await succeeds('check-rdb', 'monday.rdb')).toMatch(/124 keys read.*1 function library.*3 parts/s)
   for (const { url } of [cluster, single]) {
