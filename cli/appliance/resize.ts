@@ -1,7 +1,7 @@
 /*
  * `holdfast up --shards` with another number than the last. The nodes of both numbers run, and the jobs of
- * `holdfast cluster` move the slots while the proxy serves. A file has the wanted number until the cluster has
- * it, so the next run finishes an interrupted change, or makes another one from there.
+ * `holdfast cluster` move the slots while the proxy serves. A file has the wanted number until the cluster
+ * has it, so the next run finishes an interrupted change, or makes another one from there.
  */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

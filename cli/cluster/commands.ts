@@ -202,7 +202,7 @@ export function rebalanceCluster(argument: string, flags: Flags): Promise<void> 
   const job = async (op: Operation): Promise<void> => {
     if (flags.by === 'memory' && !op.dryRun && releaseInAim() !== null) {
       throw new Mistake(
-        "Nothing was changed, because the chart's manager keeps the numbers of slots even, and would undo this.",
+        "Nothing was changed, because the chart's manager evens out the slots, and would undo this.",
       )
     }
     const cluster = await servingCluster(op)

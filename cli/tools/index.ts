@@ -157,7 +157,8 @@ function addRestore(program: Command): void {
   const command = tool(program, 'restore', summary, '0 everything was restored, 1 otherwise')
     .argument(
       '[file]',
-      "an RDB file, also in gzip; a cluster's backup; - for stdin; an append only directory; none for backups",
+      "an RDB file, also in gzip; a cluster's backup; - for stdin; an append only directory; " +
+        'none for continuous backups',
     )
     .argument('[target]', 'a primary, its sentinels, or a node of a cluster')
     .addOption(

@@ -48,7 +48,7 @@ export class Destination {
   pending: string | null = null
   /** The databases that the restore is about; null for all. */
   dbs: Scope['dbs'] = null
-  /** Whether its cluster keeps each database other than 0 in one slot. Valkey spreads them like database 0. */
+  /** Whether its cluster keeps each database other than 0 in one slot. Valkey spreads them all. */
   keepsDatabasesWhole = false
   /** Null outside a cluster. */
   private readonly slots: Slots

@@ -22,7 +22,7 @@ import { readCertainTarget, readTarget, type Target } from '../connect/target.ts
 import { attempt, exitCodes } from '../failure.ts'
 import { count, print, warn, warnOnInterrupt } from '../output.ts'
 import { withProgress } from '../progress.ts'
-import { damageText, keyText, type Visited } from '../rdb-file.ts'
+import { damageText, keyText, OpenFile, type Visited } from '../rdb-file.ts'
 import { Announcement, tellUndo } from './announcement.ts'
 import { Belongings } from './belongings.ts'
 import { Destination, isPaged, type Needs } from './destination.ts'
@@ -259,11 +259,8 @@ async function inspect(
     readSnapshots(file, advance, visit, { db: onlyDb, names: keyFilter(match) }),
   )
   if (contents.damage !== null) throw new Mistake(damageText(file.path, contents))
-  if (
-    'read' in file &&
-    contents.length < file.size &&
-    file.read(contents.length, 1).some(byte => byte === 35 || byte === 42)
-  ) {
+  const next = file instanceof OpenFile && contents.length < file.size ? file.read(contents.length, 1) : []
+  if (next[0] === 35 || next[0] === 42) {
     throw new Mistake(`${file.path} is an append only file; name it uncompressed, and ending in .aof.`)
   }
   const unsupported = contents.unsupported.describe().join('; ')

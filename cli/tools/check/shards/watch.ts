@@ -163,7 +163,7 @@ class Watch {
     for (const db of new Set([...keys.keys(), ...traffic.databases.keys()])) {
       const { clients = [where], count: requests = 0 } = traffic.databases.get(db) ?? {}
       const use = `has ${count(keys.get(db) ?? 0, 'key')} and got ${count(requests, 'request')}`
-      const message = `Database ${db} ${use}, and will live whole on one shard, where only the URL reaches it.`
+      const message = `Database ${db} ${use}. It will live whole on one shard, hidden from cluster clients.`
       for (const client of clients) findings.add('note', 'data', client, message)
     }
     const earlier = this.callsIn(before)
