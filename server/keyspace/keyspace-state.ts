@@ -192,8 +192,8 @@ export class KeyspaceState {
   }
 
   /**
-   * The clock of a key with this idle time in seconds or this LFU counter, whichever the eviction policy uses.
-   * Null if that one is negative.
+   * The clock of a key with this idle time in seconds or this LFU counter, whichever the eviction policy
+   * uses. Null if that one is negative.
    */
   clockOf(idle: number, freq: number): number | null {
     if (this.lfu) return freq < 0 ? null : this.lfuClock(Math.min(freq, 255))
