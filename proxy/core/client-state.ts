@@ -28,6 +28,8 @@ export class ClientState {
   readonly scripts: Set<string> = new Set()
   /** When it has last given a password, monotonic ms. */
   loggedInAt = 0
+  /** Since when it has had subscriptions without a break. */
+  subscribedAt = 0
   private readonly now: () => number
   private scriptBytes = 0
   private login: Words | null = null
@@ -134,6 +136,7 @@ export class ClientState {
 
   private subscribe({ name, words }: Notable): void {
     const names = this.namesOf(name)
+    if (this.subscribed === 0) this.subscribedAt = this.now()
     this.subscribed -= names.size
     if (words.length === 1) names.clear()
     for (const each of words.slice(1)) names[name.includes('UN') ? 'delete' : 'add'](each)

@@ -4,6 +4,7 @@ import {
   type Listening,
   MARKS_VERSION,
   NOTES,
+  SHARD_MARKS_VERSION,
 } from '../../shared/resp/proxy-messages.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import type { ClientState } from './client-state.ts'
@@ -22,13 +23,12 @@ export class Listener {
   /** The last request that an earlier server may have run. */
   private doubted = 0
   private hasMarks = false
-  /** False in a cluster. */
-  private readonly areLogged: boolean
+  private readonly isInCluster: boolean
   private readonly requests: Requests
   private readonly state: ClientState
 
-  constructor(requests: Requests, state: ClientState, areLogged: boolean) {
-    this.areLogged = areLogged
+  constructor(requests: Requests, state: ClientState, isInCluster: boolean) {
+    this.isInCluster = isInCluster
     this.requests = requests
     this.state = state
   }
@@ -54,7 +54,7 @@ export class Listener {
   /** A server of that version has taken the session, and the requests in flight are not rewound yet. */
   attached(version: number): void {
     this.isAside = false
-    this.hasMarks = this.areLogged && version >= MARKS_VERSION
+    this.hasMarks = version >= (this.isInCluster ? SHARD_MARKS_VERSION : MARKS_VERSION)
     this.doubted = Math.max(this.doubted, this.requests.sent)
     if (this.state.subscribed === 0) [this.mark, this.heard] = ['', 0]
     else if (this.mark === '') this.gap ??= 'its messages had no place in a log'
@@ -70,7 +70,8 @@ export class Listener {
     const { heard, mark } = this
     const late = this.late(restoredAt)
     if (!this.hasMarks || (mark === '' && late.length === 0)) return []
-    const text = JSON.stringify({ mark, heard, late } satisfies Listening)
+    const subscribedMs = mark === '' ? undefined : Math.ceil(restoredAt - this.state.subscribedAt)
+    const text = JSON.stringify({ mark, heard, subscribedMs, late } satisfies Listening)
     const isKnown = mark !== '' || this.state.logins().length > 0
     return isKnown || text.length <= ANONYMOUS_BYTES_MAX ? [['PROXY', 'LISTEN', text]] : []
   }

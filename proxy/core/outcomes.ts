@@ -32,11 +32,12 @@ export class Outcomes {
     return this.confirmedBy !== ''
   }
 
-  question(): Pick<Attachment, 'attempt' | 'ticket' | 'answered' | 'doubts'> {
+  question(): Pick<Attachment, 'attempt' | 'ticket' | 'lastVersion' | 'answered' | 'doubts'> {
     const { requests, resumeToken } = this
     return {
       attempt: ++this.attempt,
       ticket: resumeToken,
+      lastVersion: this.version,
       answered: requests.answered,
       doubts: requests.doubts(),
     }

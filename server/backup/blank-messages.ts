@@ -5,10 +5,13 @@
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { PREFIXES } from '../log/control-records.ts'
 
 const ARRAY = 42
 const CR = 13
 const ZERO = 48
+/** How the record of a cluster's message begins, up to the length of its argument. */
+const PING = '*2\r\n$4\r\nPING\r\n'
 
 /** The names that PUBLISH and SPUBLISH have in the log. */
 export function publishingNames(store: ConfigStore): string[] {
@@ -28,12 +31,17 @@ export function blankMessages(log: Uint8Array, names: readonly string[]): void {
     at += 2
     return length
   }
+  const has = (from: number, text: string): boolean =>
+    from + text.length <= log.length && latin1(log, from, text.length) === text
   // A replica's log may have empty lines between the requests.
   while ((at = log.indexOf(ARRAY, at)) >= 0) {
+    const start = at
     const words = readLength()
     for (let word = 0, isMessage = false; word < words; word++) {
       const length = readLength()
       if (isMessage) log.fill(0, at, at + length)
+      else if (word === 1 && words === 2 && has(at, PREFIXES.message) && has(start, PING))
+        log.fill(0, at + PREFIXES.message.length, at + length)
       else if (word === 0 && words === 3 && lengths.includes(length))
         isMessage = names.includes(upperCase(latin1(log, at, length)))
       at += length + 2

@@ -73,7 +73,8 @@ export class Cluster {
     if (event.kind === 'packet' && 'channel' in event.packet) {
       // These may be many, and change nothing that a step would act on.
       advanceTo(state, world.now())
-      if (receive(state, event.link, event.packet) !== null) world.deliver(event.packet)
+      const sender = receive(state, event.link, event.packet)
+      if (sender !== null) world.deliver(event.packet, sender)
       return this.perform(state.actions.splice(0))
     }
     const error = this.perform(step(state, event, world.now()))
@@ -180,6 +181,7 @@ export class Cluster {
       else if (action.kind === 'dial') bus.dial(action.link, action.host, action.port)
       else if (action.kind === 'close') bus.close(action.link)
       else if (action.kind === 'drop') world.drop(action.slots)
+      else if (action.kind === 'missed') world.missed(action.ageMs)
       else if (action.kind === 'nominate') world.nominate()
       else if (action.kind === 'leave') error = world.leaveSyncSet()
       else if (action.kind === 'refuse') error = action.error

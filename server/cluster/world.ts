@@ -3,7 +3,7 @@ import type { DialEvents } from '../../shared/ports/dial.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Publication } from './bus/packet.ts'
-import type { Surroundings } from './core/state.ts'
+import type { GossipNode, Surroundings } from './core/state.ts'
 
 /** See `bus/guard.ts`. */
 export interface BusPasswords {
@@ -28,7 +28,9 @@ export interface ClusterWorld extends Surroundings {
   /** Replaces nodes.conf durably; calls `done` later, with null or the system's reason. */
   save(text: string, done: (failure: string | null) => void): void
   /** Passes a message on to our subscribers. Its bytes are valid only during the call. */
-  deliver(publication: Publication): void
+  deliver(publication: Publication, sender: GossipNode): void
+  /** See the action of that name. */
+  missed(ageMs: number): void
   /** Deletes the keys of these slots, unless they are ours again by then. */
   drop(slots: readonly number[]): void
   /** Stands for election in the sync set. */

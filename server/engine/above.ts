@@ -37,9 +37,25 @@ export interface ServerLinks {
   passOn(): void
   /** Stops or resumes reading, as a slow script is first suspended and ends. */
   pause(paused: boolean): void
-  /** Sends a message of pub/sub to the other nodes; called only in a cluster. */
-  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, routed: Routed): void
 }
 
-/** Whether a proxy has chosen this node for a message `alone`, or for a script or transaction around it. */
-export type Routed = 'alone' | 'nested' | null
+/** A message that a client has just published on this node. */
+export interface Published {
+  readonly isSharded: boolean
+  readonly channel: Uint8Array
+  readonly message: Uint8Array
+  /** Whether a proxy has chosen this node for it `alone`, or for a script or transaction around it. */
+  readonly routed: 'alone' | 'nested' | null
+  /** Whether it has a number in the log, and whether its publisher's reply waits for a quorum. */
+  readonly isNumbered: boolean
+  readonly waits: boolean
+}
+
+/** Pub/sub among the nodes of a cluster. */
+export interface ClusterMessages {
+  /** For each slot, the last time at which the log of this shard may have lacked a message; monotonic µs. */
+  readonly doubtedUs: Float64Array
+  send(published: Published): void
+  /** The log of the primary, or a file, has had a message. */
+  applied(isSharded: boolean): void
+}

@@ -5,13 +5,14 @@
 
 import { userFile } from '../../shared/acl/user-file.ts'
 import type { Users } from '../../shared/acl/users.ts'
-import { type Client, clientState } from '../../shared/client/client.ts'
+import { type Client, clientState, type MessageKind } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
 import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import { IdleHellos } from '../log/idle-hellos.ts'
+import { wrapMessage } from '../log/optional-commands.ts'
 import type { Gates } from './admission/gates.ts'
 import { logsMessages, mayBeReplaced } from './admission/quiet-log.ts'
 import type { ServerContext } from './context.ts'
@@ -107,7 +108,16 @@ export class ServerHost implements CommandHost {
     this.server.monitors.remove(client)
   }
 
-  keepMessage(args: Args, isSharded: boolean): boolean {
+  keepMessage(args: Args, isSharded: boolean): MessageKind {
+    const { clusterMessages, keyspace } = this.server
+    const isNumbered = this.number(args, isSharded)
+    if (clusterMessages === null || !keyspace.state.applying) return isNumbered ? 'numbered' : 'plain'
+    clusterMessages.applied(isSharded)
+    return 'copy'
+  }
+
+  /** Returns whether the message has got a number. */
+  private number(args: Args, isSharded: boolean): boolean {
     const { server } = this
     const { messageLog } = server
     if (messageLog.last === 0 || (!isSharded && isHelloChannel(args, 1))) return false
@@ -122,13 +132,28 @@ export class ServerHost implements CommandHost {
     return false
   }
 
-  replicate(args: Args, message?: 'plain' | 'sharded'): void {
-    const { inCluster, links } = this.server
-    if (message === 'plain' && isHelloChannel(args, 1) && this.omitsHello()) return
-    if (message === undefined || !inCluster) return this.logUnchanged(args, message !== undefined)
+  replicate(args: Args): void {
+    this.logUnchanged(args, false)
+  }
+
+  passMessage(args: Args, isSharded: boolean, kind: MessageKind): void {
+    const { clusterMessages, confirmation } = this.server
+    if (kind === 'copy' || (!isSharded && isHelloChannel(args, 1) && this.omitsHello())) return
+    if (clusterMessages === null) return this.logUnchanged(args, true)
     const { client, inTransaction } = this.engine.ctx
     const routed = !client.link?.isRouted ? null : inTransaction ? 'nested' : 'alone'
-    links.broadcast(message === 'sharded', args.view(1), args.view(2), routed)
+    const isNumbered = kind === 'numbered'
+    // In a cluster only proxies need it there: to replay it, or to learn whether it has run.
+    if (isNumbered || routed !== null) this.logUnchanged(wrapMessage(args), true)
+    const waits = confirmation.commit.rule?.applies(client) === true
+    clusterMessages.send({
+      isSharded,
+      channel: args.view(1),
+      message: args.view(2),
+      routed,
+      isNumbered,
+      waits,
+    })
   }
 
   private omitsHello(): boolean {

@@ -29,7 +29,7 @@ import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
 import { Monitors } from '../observability/monitors.ts'
-import type { Graphs, Scripts, ServerLinks } from './above.ts'
+import type { ClusterMessages, Graphs, Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
 import { Authority } from './authority.ts'
@@ -135,6 +135,8 @@ export class Server {
   readonly inCluster: boolean
   /** Null without a cluster. Set by `createNode`, before the engine is created. */
   router: Router | null = null
+  /** Null without a cluster. Set when that is created. */
+  clusterMessages: ClusterMessages | null = null
   /** The client that has last announced a restore. */
   restorer: Client | null = null
   /** Attached at the start, by the directive `journal`. */

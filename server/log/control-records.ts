@@ -13,6 +13,8 @@ import { Args } from '../../shared/resp/args.ts'
 export const PREFIXES = {
   /** A command that other servers lack (optional-commands.ts). */
   command: 'holdfast ',
+  /** A message of pub/sub in a cluster, where other replicas would pass PUBLISH on to the bus again. */
+  message: 'holdfast-message ',
   /** A change of the metadata (engine/metadata/format.ts). */
   metadata: 'holdfast-metadata ',
   /** A note for backups (backup-notes.ts). */

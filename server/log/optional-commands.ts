@@ -10,7 +10,7 @@
  * Holdfast recognises both forms by their text and runs the command directly, so it needs neither Lua nor
  * EVAL for its log. Logs contain these texts: they must be recognised for ever.
  */
-import type { Args } from '../../shared/resp/args.ts'
+import { Args } from '../../shared/resp/args.ts'
 import {
   controlBody,
   controlKind,
@@ -42,9 +42,15 @@ export function wrapOptional(script: string | null, command: readonly Word[]): W
   return controlRecord('command', packWords(command))
 }
 
+/** The request that carries PUBLISH or SPUBLISH in a cluster. Releases up to 0.6.0 do not look into it. */
+export function wrapMessage(args: Args): Args {
+  return Args.ofList(controlRecord('message', packWords([args.view(0), args.view(1), args.view(2)])))
+}
+
 /** The command inside a request of the log that has one of these forms; otherwise the request itself. */
 export function unwrapOptional(args: Args): Args {
-  if (controlKind(args) === 'command') return unpackWords(controlBody(args, 'command')) ?? args
+  const kind = controlKind(args)
+  if (kind === 'command' || kind === 'message') return unpackWords(controlBody(args, kind)) ?? args
   if (args.argc <= WRAPPING) return args
   const length = args.len[1]
   if (length !== OPTIONAL.length && length !== OPTIONAL_NACK.length) return args

@@ -100,10 +100,25 @@ export type ClientClass = 'normal' | 'replica' | 'pubsub' | 'master'
 /** A command queued by MULTI. */
 export type Queued = { entry: CommandEntry; args: Args }
 
+/**
+ * - `numbered`: another server may have to finish its delivery, so the patterns are taken in order
+ * - `notification`: of the keyspace
+ *
+ * In a cluster:
+ * - `copy`: from the primary's log; all but the subscribers of proxies get it by the bus
+ * - `kept`: from the bus; the subscribers of proxies get it from the log
+ * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
+ */
+export type MessageKind = 'plain' | 'numbered' | 'notification' | 'copy' | 'kept' | 'stray'
+
 /** Keeps a proxy informed of where its client is in the messages (server/engine/proxied/messages). */
 export interface MessageFeed {
   /** A message is about to be queued for it. False if that is left to a replay. */
-  admits(isNumbered: boolean): boolean
+  admits(kind: MessageKind): boolean
+  /** Tells the proxy that messages may be missing. */
+  break(why: string): void
+  /** The cluster's bus may have lost messages: breaks if its client depends on that. */
+  checkBus(): void
 }
 
 /** What a server tells the link of a client that comes through a proxy (server/engine/proxied). */
@@ -122,7 +137,7 @@ export interface ProxiedClient {
   readonly isBound: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
   readonly sentAt: number
-  /** Null behind a proxy of release 0.4.0. */
+  /** Null behind a proxy of release 0.4.0, and in a cluster of 0.6.0. */
   readonly feed: MessageFeed | null
   /** Whether the running request's reply may not be made in pieces. */
   readonly needsWholeReply: boolean

@@ -1,7 +1,7 @@
 /** The argument of every command, in the server and in the sentinel; the server's context adds the data. */
 import type { User } from '../acl/user.ts'
 import type { Users } from '../acl/users.ts'
-import type { Client } from '../client/client.ts'
+import type { Client, MessageKind } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 import type { Random } from '../ports/random.ts'
 import type { PubSub } from '../pubsub/pubsub.ts'
@@ -73,11 +73,10 @@ export interface CommandHost {
    * monitoring.
    */
   reset(client: Client): void
-  /**
-   * Sends the running command to the replicas although it changed no data (PUBLISH); does nothing in a
-   * sentinel. In a cluster a `message` of pub/sub goes over the bus instead.
-   */
-  replicate(args: Args, message?: 'plain' | 'sharded'): void
-  /** Keeps the running command's message for the subscribers of proxies; true if it has got a number. */
-  keepMessage?(args: Args, isSharded: boolean): boolean
+  /** Sends the running command to the replicas although it changed no data; does nothing in a sentinel. */
+  replicate(args: Args): void
+  /** Keeps the running command's message for the subscribers of proxies. */
+  keepMessage?(args: Args, isSharded: boolean): MessageKind
+  /** After its delivery here: sends it to the replicas, and in a cluster over the bus. */
+  passMessage?(args: Args, isSharded: boolean, kind: MessageKind): void
 }

@@ -8,15 +8,15 @@
 import { matchGlob } from '../bytes/glob.ts'
 import { digits, writeInteger } from '../bytes/integer.ts'
 import { latin1, latin1Bytes } from '../bytes/text.ts'
-import { type Client, clientState, NAME_COST } from '../client/client.ts'
+import {
+  type Client,
+  clientState,
+  type MessageKind,
+  NAME_COST,
+  type ProxiedClient,
+} from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 
-/**
- * - `numbered`: another server may have to finish its delivery, so the patterns are taken in order
- * - `notification`: of the keyspace
- * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
- */
-type Kind = 'plain' | 'numbered' | 'notification' | 'stray'
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
 export class PubSub {
@@ -93,7 +93,7 @@ export class PubSub {
    * Sends a message to the channel's subscribers, then to those of each matching pattern; returns the number
    * of receivers.
    */
-  publish(channel: Uint8Array, message: Uint8Array, kind: Kind = 'plain'): number {
+  publish(channel: Uint8Array, message: Uint8Array, kind: MessageKind = 'plain'): number {
     let receivers = 0
     const name = latin1(channel)
     this.listeners.get(name)?.(message)
@@ -110,7 +110,8 @@ export class PubSub {
       else matching.push(pattern)
     }
     if (matching === null) return receivers
-    if (kind === 'numbered' && matching.length > 1) matching.sort((a, b) => (a.name < b.name ? -1 : 1))
+    if ((kind === 'numbered' || kind === 'copy') && matching.length > 1)
+      matching.sort((a, b) => (a.name < b.name ? -1 : 1))
     for (const pattern of matching) {
       this.deliver(pattern.subscribers, [PMESSAGE, pattern.bytes, channel, message], kind)
       receivers += pattern.subscribers.size
@@ -123,7 +124,7 @@ export class PubSub {
   }
 
   /** Sends a message to the subscribers of a shard channel; returns their number. */
-  spublish(channel: Uint8Array, message: Uint8Array, kind: Kind = 'plain'): number {
+  spublish(channel: Uint8Array, message: Uint8Array, kind: MessageKind = 'plain'): number {
     const subscribers = this.shardChannels.get(latin1(channel))
     if (subscribers === undefined) return 0
     this.deliver(subscribers, [SMESSAGE, channel, message], kind)
@@ -167,23 +168,29 @@ export class PubSub {
     this.clients.queue(client, bytes)
   }
 
-  private deliver(subscribers: Set<Client>, parts: Uint8Array[], kind: Kind): void {
+  private deliver(subscribers: Set<Client>, parts: Uint8Array[], kind: MessageKind): void {
     const bytes = encodeArray(parts)
     const share = this.clients.shareOf(bytes, subscribers.size)
     for (const client of subscribers) {
       const { link } = client
-      if (link?.isMirror ? kind !== 'notification' : link?.feed?.admits(kind === 'numbered') === false)
-        continue
-      // One that is dismissed has missed a message, so it gets no later one.
-      if (link?.isRouted && (kind === 'stray' || client.has(clientState.closeAfterReply))) {
-        link.dismiss()
-        continue
-      }
+      if (link === null ? kind === 'copy' : !admits(client, link, kind)) continue
       bytes[0] = client.resp3 ? PUSH : ARRAY
       if (share === null) this.clients.queue(client, bytes)
       else this.clients.queueShared(client, bytes, share)
     }
   }
+}
+
+function admits(client: Client, link: ProxiedClient, kind: MessageKind): boolean {
+  if (link.isMirror) return kind === 'notification'
+  if (link.feed !== null) return link.feed.admits(kind)
+  if (kind === 'copy') return false
+  // A proxy of release 0.6.0 closes a subscriber that is dismissed. It has missed a message, so it gets no
+  // later one.
+  const isLate = kind === 'stray' || kind === 'kept' || client.has(clientState.closeAfterReply)
+  if (!link.isRouted || !isLate) return true
+  link.dismiss()
+  return false
 }
 
 const ARRAY = 0x2a

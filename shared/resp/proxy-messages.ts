@@ -2,6 +2,8 @@
 
 /** The first version of the protocol that has these. */
 export const MARKS_VERSION = 2
+/** The first in which a cluster has them, and logs its messages. */
+export const SHARD_MARKS_VERSION = 4
 
 /** How the lines begin that a server puts between replies and messages. */
 export const NOTES = {
@@ -31,5 +33,7 @@ export interface Listening {
   /** The last mark, and the number of messages since; '' and 0 without subscriptions. */
   readonly mark: string
   readonly heard: number
+  /** For how long it had had subscriptions when the last reply of this server arrived. */
+  readonly subscribedMs?: number | undefined
   readonly late: readonly LateSubscription[]
 }

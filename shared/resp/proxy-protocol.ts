@@ -1,7 +1,7 @@
 /** What a proxy and a server agree on; docs/internals/proxy.md describes the conversation. */
 
 /** Each side names its version, and uses only what the other has too. Release 0.4.0 names none, and is 1. */
-export const PROXY_VERSION = 3
+export const PROXY_VERSION = 4
 
 /** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
 export const RECORDED_REPLY_MAX: number = 32 << 20
@@ -48,6 +48,8 @@ export interface Attachment {
   /** The history and offset of its last write that was answered without a quorum; '' and 0 for none. */
   readonly wroteIn: string
   readonly wroteTo: number
+  /** The version of the session's last server, which may have run the requests in doubt. */
+  readonly lastVersion?: number | undefined
   /** The number of requests whose replies the proxy has. */
   readonly answered: number
   /** The commands that may have run since, in lower case, each with the number of its last request. */

@@ -170,6 +170,7 @@ function readExtension(into: Extensions, type: number, data: Buffer): void {
   else if (type === ExtensionType.reminder) into.reminder = text
   else if (type === ExtensionType.strays) into.strays = text
   else if (type === ExtensionType.arriving) into.arriving = text
+  else if (type === ExtensionType.crossedMs && /^\d{1,15}$/.test(text)) into.crossedMs = text
   else if (type === ExtensionType.backupSuffix && /^(\.[0-9a-f]{8})?$/.test(text)) into.backupSuffix = text
   else if (type === ExtensionType.shardId && isNodeId(id)) into.shardId = id
   else if (type === ExtensionType.clientIpv4 && isIpv4(text)) into.clientIpv4 = text
@@ -194,7 +195,8 @@ function readPublication(type: Publication['type'], bytes: Buffer, last: Header 
   const channelEnd = start + bytes.readUInt32BE(start - 8)
   checkLength(bytes, channelEnd + bytes.readUInt32BE(start - 4))
   const [channel, message] = [bytes.subarray(start, channelEnd), bytes.subarray(channelEnd)]
-  return { type, header, isDirect: bytes[HeaderAt.isDirect] === 1, channel, message }
+  const [isDirect, isKept] = [bytes[HeaderAt.isDirect] === 1, bytes[HeaderAt.isKept] === 1]
+  return { type, header, isDirect, isKept, channel, message }
 }
 
 function readId(bytes: Buffer, at: number): string {

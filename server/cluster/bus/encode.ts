@@ -135,6 +135,7 @@ function encodePublication(packet: Publication): Buffer {
   const { header, channel, message } = packet
   const bytes = begin(packet, 8 + channel.length + message.length)
   const at = header === null ? PREFIX_BYTES : HEADER_BYTES
+  bytes[HeaderAt.isKept] = Number(packet.isKept)
   bytes[HeaderAt.isDirect] = Number(packet.isDirect)
   bytes.writeUInt32BE(message.length, bytes.writeUInt32BE(channel.length, at))
   bytes.set(channel, at + 8)

@@ -134,6 +134,8 @@ export interface Extensions {
   /** These two only to Holdfast; see `core/strays.ts`. */
   strays?: string
   arriving?: string
+  /** The age of a `Crossing`, in digits. A primary tells it to Holdfast, once for each link and history. */
+  crossedMs?: string
 }
 
 export interface Heartbeat {
@@ -149,6 +151,8 @@ export interface Publication {
   readonly header: Header | null
   /** A proxy's client has sent it to the node at which the proxies' subscribers should be. */
   readonly isDirect: boolean
+  /** It has a number in the log of the sender, which is the primary of its slot. */
+  readonly isKept: boolean
   readonly channel: Uint8Array
   readonly message: Uint8Array
 }
@@ -195,6 +199,7 @@ export const HeaderAt = {
   type: 12,
   gossipCount: 14,
   /** In a publication, where Redis and Valkey leave these bytes empty in both kinds of header. */
+  isKept: 14,
   isDirect: 15,
   currentEpoch: 16,
   configEpoch: 24,
@@ -242,6 +247,7 @@ export const ExtensionType = {
   reminder: HOLDFAST_MARK + 3,
   strays: HOLDFAST_MARK + 4,
   arriving: HOLDFAST_MARK + 5,
+  crossedMs: HOLDFAST_MARK + 6,
 } as const
 
 export function hasSlot(bitmap: Uint8Array, slot: number): boolean {

@@ -96,6 +96,12 @@ export function sendHeartbeat(
     if (node!.primary === state.myself) extensions.openSlots = openSlotsOf(state)
     if (state.strays.own !== '') extensions.strays = state.strays.own
     if (state.arriving.own !== '') extensions.arriving = state.arriving.own
+    // Messages are lost with a link, or with the primary that had yet to send them.
+    const { ageMs, inheritedAgeMs, ledIn } = state.facts.crossing()
+    const lostMs = link.toldIn === null ? ageMs : inheritedAgeMs
+    if (ledIn !== '' && ledIn !== link.toldIn && Number.isFinite(lostMs))
+      extensions.crossedMs = String(lostMs)
+    link.toldIn = ledIn
   }
   if (lacksRegisters(state, node)) extensions.registers = registersOf(state).text
   else if (node === null && state.usesRegisters && link.digest >= Digest.waiting)

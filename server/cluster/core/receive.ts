@@ -168,6 +168,8 @@ function hearHeartbeat(state: ClusterState, link: Link, sender: GossipNode | nul
       if (link.isInbound) hearOpenSlots(state, packet.extensions.openSlots ?? [])
     }
     if (link.isInbound) hearStrays(state, sender, packet.extensions)
+    const { crossedMs } = packet.extensions
+    if (crossedMs !== undefined) state.actions.push({ kind: 'missed', ageMs: Number(crossedMs) })
     const wasUnsure = !sender.readsExtensions
     hearExtensions(state, sender, header, packet.extensions)
     // Our first PING had no extensions. A replica must not be promoted before it has its shard's ID.

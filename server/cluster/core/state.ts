@@ -126,6 +126,8 @@ export class Link {
   pings = 0
   /** Outbound: when we last sent a PING while none was unanswered. */
   askedAt = NEVER
+  /** Outbound: `Crossing.ledIn` at our last heartbeat on it; null before the first. */
+  toldIn: string | null = null
   lastPacketAt: number
 
   constructor(node: GossipNode | null, now: number) {
@@ -147,6 +149,8 @@ export type Action =
   | { readonly kind: 'leave' }
   /** The request of this step is not carried out. */
   | { readonly kind: 'refuse'; readonly error: string }
+  /** A message of another shard, of this age or older, may not have reached us. */
+  | { readonly kind: 'missed'; readonly ageMs: number }
   /** We are to stand for election in our sync set. */
   | { readonly kind: 'nominate' }
   /** Our shard has lost these slots: their keys are to be deleted, by a replica once it is promoted. */
@@ -197,6 +201,20 @@ export interface Facts {
   keysInSlot(slot: number): number
   /** The importing slots of which MIGRATE has brought keys to our sync set, in ascending order. */
   arrivingSlots(): number[]
+  crossing(): Crossing
+}
+
+/** The last message that our shard had for the subscribers at another (`routing/bus-messages.ts`). */
+export interface Crossing {
+  /** Infinite if there has been none. */
+  readonly ageMs: number
+  /** That of the last one before we began to lead. */
+  readonly inheritedAgeMs: number
+  /**
+   * The history in which we lead our shard, or ''. Only a leader tells, because a node that has restarted
+   * takes the messages in its file for new.
+   */
+  readonly ledIn: string
 }
 
 /** The atomic slot migrations that neither end can call off alone. */

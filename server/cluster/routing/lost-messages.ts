@@ -1,9 +1,7 @@
 /**
  * Messages cross the bus without acknowledgement, so some may be missing whenever another primary has failed,
- * or its link has ended, and until that link is back. A client of a proxy takes an open connection to mean
- * that it has missed nothing. A mirror gets nothing from the bus.
+ * or its link has ended, and until that link is back.
  */
-import type { Server } from '../../engine/server.ts'
 import type { Cluster } from '../cluster.ts'
 import type { GossipNode, Link } from '../core/state.ts'
 
@@ -15,8 +13,8 @@ function linkOf({ state }: Cluster, { id, inbound, isFailing }: GossipNode): Lin
   return isFailing ? null : (inbound ?? state.links.values().find(({ senderId }) => senderId === id) ?? null)
 }
 
-/** Returns a listener for the cron, which then ends the connections of such subscribers. */
-export function watchForLostMessages({ clients }: Server, cluster: Cluster): () => void {
+/** Returns a function for the cron, which tells whether that has happened since its last call. */
+export function watchLinks(cluster: Cluster): () => boolean {
   /** A former primary stays until it has been heard again. */
   const senders = new Map<GossipNode, { readonly link: Link | null; readonly ledAt: number }>()
   return () => {
@@ -29,8 +27,6 @@ export function watchForLostMessages({ clients }: Server, cluster: Cluster): () 
     for (const node of cluster.state.voters())
       if (node !== cluster.state.myself)
         senders.set(node, { link: linkOf(cluster, node), ledAt: cluster.now() })
-    if (!isLost) return
-    for (const client of clients.byId.values())
-      if (client.subscriptions() > 0 && !client.link?.isMirror) client.link?.dismiss()
+    return isLost
   }
 }

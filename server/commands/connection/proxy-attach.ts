@@ -7,6 +7,7 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { SHARD_MARKS_VERSION } from '../../../shared/resp/proxy-messages.ts'
 import {
   ANY_COMMAND,
   type Attachment,
@@ -28,6 +29,7 @@ const ATTACHMENT_MAX = 16_384
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
 const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
+/** In release 0.6.0. */
 const UNLOGGED_IN_CLUSTER = /^s?publish$/
 
 export function runProxy(ctx: NodeContext, args: Args): void {
@@ -93,6 +95,7 @@ function readAttachment(text: string): Attachment | null {
       wish.attempt,
       wish.answered,
       wish.loginAgeMs ?? 0,
+      wish.lastVersion ?? 0,
       ...Object.values(wish.doubts),
     ]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
@@ -210,7 +213,8 @@ function recover(
     const [container, sub = ''] = name.split('|')
     const found = commands.find(Args.of(container!))
     if (last <= settled) return true
-    if (server.inCluster && UNLOGGED_IN_CLUSTER.test(name)) return false
+    if (server.inCluster && (wish.lastVersion ?? 0) < SHARD_MARKS_VERSION && UNLOGGED_IN_CLUSTER.test(name))
+      return false
     return found === null
       ? name !== ANY_COMMAND && isKnown
       : mayRepeat(found.subcommands?.get(sub) ?? found, isKnown)

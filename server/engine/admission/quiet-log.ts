@@ -3,10 +3,8 @@ import type { Server } from '../server.ts'
 
 /** Whether a message that a client publishes now becomes a part of the log. */
 export function logsMessages(server: Server): boolean {
-  const { inCluster, pauses, replicationLog } = server
-  return (
-    replicationLog.backlog && replicationLog.active && !pauses.frozen && !inCluster && !mayBeReplaced(server)
-  )
+  const { pauses, replicationLog } = server
+  return replicationLog.backlog && replicationLog.active && !pauses.frozen && !mayBeReplaced(server)
 }
 
 /** Sentinels turn a replaced primary into a replica within this time, ms. */

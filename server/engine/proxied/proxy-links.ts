@@ -56,6 +56,8 @@ export class ProxyLinks {
   readonly killed: Set<string> = new Set()
   private announcedIn = ''
   private checkedIn = ''
+  /** The replicas that have been told the number of the last message. */
+  private readonly numberedFor = new WeakSet<object>()
   /** When `cron` last let the links tidy up, and the end of the log then. */
   private tidiedAt = 0
   private tidiedTo = 0
@@ -81,6 +83,7 @@ export class ProxyLinks {
     this.feeds.cron()
     this.keptLogins.cron(this.open, this.killed)
     if (this.feeds.subscribers.size > 0) this.numberMessages()
+    if (this.server.inCluster) this.repeatNumber()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
@@ -137,6 +140,14 @@ export class ProxyLinks {
   /** Makes all readers of the log count the messages, if they do not yet. */
   numberMessages(): void {
     if (this.server.messageLog.last === 0 && logsMessages(this.server)) this.logAlone(NO_SESSION)
+  }
+
+  /** A replica may have been upgraded from release 0.6.0, which has not counted the messages of a cluster. */
+  private repeatNumber(): void {
+    const { confirmation, messageLog } = this.server
+    const fresh = [...confirmation.replicas].filter(each => !this.numberedFor.has(each))
+    if (fresh.length > 0 && messageLog.last !== 0 && logsMessages(this.server) && this.logAlone(NO_SESSION))
+      for (const each of fresh) this.numberedFor.add(each)
   }
 
   /** Numbers begin at random, so that a mark from before a break fits none of them. */

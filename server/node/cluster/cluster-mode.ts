@@ -11,6 +11,7 @@ import type { Publication } from '../../cluster/bus/packet.ts'
 import { Cluster } from '../../cluster/cluster.ts'
 import { nodesFile } from '../../cluster/core/describe.ts'
 import type { Standing } from '../../cluster/core/options.ts'
+import type { GossipNode } from '../../cluster/core/state.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
 import type { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import {
@@ -19,13 +20,12 @@ import {
   type NodesFile,
   parseNodesFile,
 } from '../../cluster/nodes-file.ts'
-import { watchForLostMessages } from '../../cluster/routing/lost-messages.ts'
+import { BusMessages } from '../../cluster/routing/bus-messages.ts'
 import { ProxyViews } from '../../cluster/routing/proxy-views.ts'
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
 import type { ClusterWorld } from '../../cluster/world.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
-import type { Routed } from '../../engine/above.ts'
 import type { Server } from '../../engine/server.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -61,6 +61,7 @@ export class ClusterMode implements BusPort {
   private readonly role: Role
   private readonly router: SlotRouter
   private readonly shard: ShardQuorum
+  private readonly messages: BusMessages
   private readonly deployment: Deployment
   private readonly standing: () => Standing
   private readonly file: ClusterConfigFile
@@ -106,7 +107,9 @@ export class ClusterMode implements BusPort {
     parts.cron.listeners.push(() => openSlots.prune())
     hideMovingSlots(server, cluster.topology, replication)
     this.proxyViews = new ProxyViews(server, cluster, () => parts.deployment.id)
-    parts.cron.listeners.push(watchForLostMessages(server, cluster))
+    this.messages = server.clusterMessages = new BusMessages(engine, cluster, router.stats)
+    this.role.crossing = () => this.messages.crossing()
+    parts.cron.listeners.push(() => this.messages.cron())
     this.handOver = handOverInCluster(cluster, replication, turns)
     const leave = leaveCluster(cluster, replication, turns)
     this.shutdownStep = (options, abandoned) => {
@@ -118,15 +121,6 @@ export class ClusterMode implements BusPort {
       parts.cron.listeners.push(() => server.busy === null && !server.loading && review())
     }
     server.onResetStats.push(() => cluster.bus.resetStats())
-  }
-
-  broadcast(sharded: boolean, channel: Uint8Array, message: Uint8Array, routed: Routed): void {
-    if (sharded) this.router.stats.published(channel, message)
-    const { topology } = this.cluster
-    const home = sharded ? topology.myself : topology.owner(0)
-    // Without an owner of slot 0, or from a script at another shard, it reaches subscribers only by the bus.
-    const isDirect = routed === 'alone' ? home !== null : routed === 'nested' && home === topology.myself
-    this.cluster.publish({ type: sharded ? 'publishshard' : 'publish', isDirect, channel, message })
   }
 
   /**
@@ -274,7 +268,8 @@ export class ClusterMode implements BusPort {
           turns.begin()
           done(failure)
         }),
-      deliver: publication => this.deliver(publication),
+      deliver: (publication, sender) => this.deliver(publication, sender),
+      missed: ageMs => turns.outsideScript(() => this.messages.missed(ageMs)),
       drop(slots) {
         shard.lose(slots)
         role.lose(slots)
@@ -291,11 +286,12 @@ export class ClusterMode implements BusPort {
     }
   }
 
-  private deliver({ type, isDirect, channel, message }: Publication): void {
+  private deliver(publication: Publication, sender: GossipNode): void {
+    const { type, channel, message } = publication
     const { pubsub, busy } = this.server
     const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
     const [name, text] = [kept(channel), kept(message)]
-    const kind = isDirect ? 'stray' : 'plain'
+    const kind = this.messages.hear(publication, sender)
     this.turns.outsideScript(() => {
       if (type === 'publish') return void pubsub.publish(name, text, kind)
       pubsub.spublish(name, text, kind)

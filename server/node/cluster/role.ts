@@ -10,7 +10,7 @@ import type { Cluster } from '../../cluster/cluster.ts'
 import { type ClusterNode, NodeFlag } from '../../cluster/cluster-node.ts'
 import { isPrimaryConfirmed } from '../../cluster/core/detection.ts'
 import { isSavingPromotion } from '../../cluster/core/saving.ts'
-import type { ClusterState, Facts, MigrationFacts, SyncSetFacts } from '../../cluster/core/state.ts'
+import type { ClusterState, Crossing, Facts, MigrationFacts, SyncSetFacts } from '../../cluster/core/state.ts'
 import { dropSlot } from '../../cluster/routing/drop-slot.ts'
 import type { Engine } from '../../engine/engine.ts'
 import type { Server } from '../../engine/server.ts'
@@ -27,6 +27,7 @@ export class Role implements Facts {
   migrations!: MigrationFacts
   isReadyToLead!: () => boolean
   arrivingSlots!: () => number[]
+  crossing!: () => Crossing
   readonly syncSet: SyncSetFacts
   private readonly engine: Engine
   private readonly server: Server
@@ -39,6 +40,8 @@ export class Role implements Facts {
   private followed: ClusterNode | null = null
   /** The topology as its listeners have last seen it. */
   private told = { version: -1, isUp: false }
+  /** Whether this replica has all that its primary had when that paused for a manual failover. */
+  private hasCaughtUp = false
   private readonly lostSlots = new Set<number>()
 
   constructor(engine: Engine, replication: Replication, turns: Turns, syncSet: SyncSetFacts) {
@@ -81,6 +84,8 @@ export class Role implements Facts {
   check(): void {
     const { manual, myself } = this.state
     if (manual !== null && !myself.primary?.isFailing) this.replication.wiring.failovers.planned()
+    if (!myself.isPrimary)
+      this.hasCaughtUp = manual?.replica === null && manual.mayStart && manual.primaryOffset !== null
     if (!this.isStarted || this.isScheduled || !this.isDue) return
     this.isScheduled = true
     const run = (): void => {
@@ -150,11 +155,21 @@ export class Role implements Facts {
     if (this.syncSet.governs) return
     // A full sync may have begun during the election. This is repeated until the keys are back.
     if (primary === null && replication.link.former.isAway) return replication.link.suspend()
-    if (primary === null) return replication.promote()
+    if (primary === null) return this.promote()
     const [host, port] = this.placeOf(primary)
     replication.follow(host, port)
     // A primary that restarts at a new address may have lost its data as well as one that keeps the old.
     if (hasMoved) replication.comesFrom(addressOf(host, port))
+  }
+
+  private promote(): void {
+    const { history } = this.replication
+    const { messageLog } = this.server
+    this.replication.promote()
+    if (!this.hasCaughtUp) return
+    this.hasCaughtUp = false
+    history.inheritedId = history.secondId
+    messageLog.inherited = messageLog.last
   }
 
   private dropLost(): void {

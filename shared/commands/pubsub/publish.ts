@@ -23,8 +23,8 @@ export const publish = command<CommandContext>({
     if (hello) ctx.pubsub.hellos++
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
-    const kind = ctx.host.keepMessage?.(args, false) ? 'numbered' : 'plain'
+    const kind = ctx.host.keepMessage?.(args, false) ?? 'plain'
     ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), kind))
-    ctx.host.replicate(args, 'plain')
+    ctx.host.passMessage?.(args, false, kind)
   },
 })

@@ -14,8 +14,8 @@ export const spublish = command<CommandContext>({
   route: 'channel',
   keys: oneKey('not_key'),
   run(ctx, args) {
-    const kind = ctx.host.keepMessage?.(args, true) ? 'numbered' : 'plain'
+    const kind = ctx.host.keepMessage?.(args, true) ?? 'plain'
     ctx.reply.integer(ctx.pubsub.spublish(args.view(1), args.view(2), kind))
-    ctx.host.replicate(args, 'sharded')
+    ctx.host.passMessage?.(args, true, kind)
   },
 })

@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { Cluster, Redis } from 'ioredis'
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
@@ -187,30 +188,44 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   expect(await ask((await appliance.primary()).url, 'GET', 'key')).toBe('value')
 })
 
-test('a cluster hands a shard over, replaces its dead primary, and takes it back', {
+test('a cluster hands a shard over and replaces each primary, and a subscriber at its URL misses nothing', {
   tags: 'long',
 }, async () => {
   const spanning = { ...config, 'cross-shard-writes': true }
   await using cluster = await startAppliance({
     shards: 3,
-    replicas: 1,
+    quorumWrites: 'receipt',
     password: 'one two',
     config: spanning,
   })
   const redis = new Cluster(cluster.seeds, cluster.options).on('error', () => {})
-  const plain = new Redis(cluster.url, { retryStrategy: null })
-  onTestFinished(() => [redis, plain].forEach(client => void client.disconnect()))
+  const [plain, subscriber] = [1, 2].map(() => new Redis(cluster.url, { retryStrategy: null }))
+  onTestFinished(() => [redis, plain, subscriber].forEach(client => void client.disconnect()))
   await plain.mset('{é}1', 'value', 'a', 1, 'b', 2, 'c', 3)
   const shard = cluster.shardOf(Buffer.from('é'))
-  const [first, second] = shard.servers
-  expect(await ask(first.url, 'GET', '{é}1')).toBe('value')
-  expect(await shard.failover()).toBe(second)
-  expect(await shard.kill()).toBe(second)
-  expect(await ask(first.url, 'GET', '{é}1')).toBe('value')
-  await expect(shard.failover()).rejects.toThrow('no replica is running')
-  await cluster.restart()
-  expect(await shard.replicas()).toEqual([second])
-  expect(await cluster.primaries()).toEqual(cluster.shards.map(({ servers }) => servers[0]))
+  expect(await ask(shard.servers[0].url, 'GET', '{é}1')).toBe('value')
+
+  const heard: number[] = []
+  await subscriber.on('message', (_, text) => heard.push(Number(text))).subscribe('news')
+  let [published, isOver] = [0, false]
+  const publish = async (): Promise<void> => {
+    for (; !isOver; await sleep(10))
+      await Promise.all([1, 2].map(() => plain.publish('news', `${published++}`)))
+  }
+  const strike = async (): Promise<void> => {
+    const heir = await shard.failover()
+    expect(await ask(heir.url, 'GET', '{é}1')).toBe('value')
+    for (const each of cluster.shards) {
+      const primary = await each.primary()
+      expect(await each.kill()).toBe(primary)
+      await cluster.restart()
+      expect(await each.replicas()).toContain(primary)
+    }
+  }
+  await Promise.all([publish(), strike().finally(() => (isOver = true))])
+  await expect.poll(() => heard.at(-1)).toBe(published - 1)
+  expect(heard).toEqual(Array.from({ length: published }, (_, n) => n))
+  expect(await cluster.primaries()).toEqual(await Promise.all(cluster.shards.map(each => each.primary())))
   expect(await redis.get('{é}1')).toBe('value')
   expect(await plain.mget('{é}1', 'a', 'b', 'c')).toEqual(['value', '1', '2', '3'])
 })

@@ -135,7 +135,7 @@ export class Application {
   }
 
   countReconnects(): void {
-    // Before shards it is closed whenever it may have missed a message.
+    // Before shards it is closed when slot 0 moves.
     if (this.account.name === 'subscriber') return
     const open = this.host.connections()
     this.account.reconnects += this.connections.difference(open).size

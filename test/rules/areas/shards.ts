@@ -76,15 +76,9 @@ export const rules: Rule[] = [
   ]),
   rule(
     'a subscriber is closed if it may have missed a message',
-    [CHANGES, 'another primary, whose messages may be lost, fails'],
-    /not within 5000 ms/,
+    ['simulation/shard-proxy/messages.test.ts', 'when a shard whose messages it has had is gone'],
+    /expected \[ '1' \]/,
     ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasChanged', ''],
-  ),
-  rule(
-    'a message that may have been overtaken closes its subscribers',
-    [CHANGES, 'after SUBSCRIBE, no message of the former primary follows a later one'],
-    /'second', 'first'/,
-    ['shared/pubsub/pubsub.ts', "(kind === 'stray' ||", '('],
   ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,

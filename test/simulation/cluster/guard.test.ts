@@ -130,6 +130,7 @@ test.each([
     type: 'publish',
     header: header(clusterOf(b).state),
     isDirect: false,
+    isKept: false,
     channel,
     message,
   })

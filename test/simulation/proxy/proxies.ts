@@ -23,14 +23,14 @@ export interface ProxyPlan {
 }
 
 /** What the faults of a run excuse. `isUnsure`: a proxy has closed the connection for what it may have lost. */
-type Grounds = (isUnsure: boolean, reason: string) => Excuse | false
+type Grounds = (isUnsure: boolean, reason: string, client: Application | Subscriber) => Excuse | false
 
 type Site = Subject & Pick<Appliance, 'proxies' | 'sentinels'>
 
 export class Proxies {
-  /** What connects to each proxy, and whether subscribers do too. */
+  /** What connects to each proxy. */
   Application = Application
-  hasSubscribers = true
+  Subscriber = Subscriber
   private readonly appliance: Site
   private readonly applications: (Application | Subscriber)[] = []
   private readonly complaints: Complaints
@@ -63,9 +63,8 @@ export class Proxies {
       proxy.boot()
       this.launch([proxy])
     }
-    if (!this.hasSubscribers) return
-    this.launch(proxies, Subscriber)
-    if (this.areBusy) this.launch(proxies.toReversed(), Subscriber)
+    this.launch(proxies, this.Subscriber)
+    if (this.areBusy) this.launch(proxies.toReversed(), this.Subscriber)
   }
 
   async stop(step: () => Promise<void>): Promise<void> {
@@ -85,7 +84,7 @@ export class Proxies {
   /** Another one takes its place after a complaint. */
   launch(proxies: ProxyMachine[], Kind: typeof Application | typeof Subscriber = this.Application): void {
     const { world } = this.appliance
-    const name = `${Kind === Subscriber ? 'sub' : 'app'}${this.applications.length}`
+    const name = `${Kind === this.Subscriber ? 'sub' : 'app'}${this.applications.length}`
     const hosts = proxies.map(({ host }) => host)
     const again = (): unknown => application.isStopping || this.launch(proxies, Kind)
     const complain = (complaint: Complaint): void => {
@@ -95,13 +94,17 @@ export class Proxies {
       const hasEnded = addr !== null && proxies.some(({ isRunning, node }) => !isRunning || node.isDraining)
       const excuse = hasEnded
         ? 'ended proxy'
-        : this.grounds(/lost-writes|unknown-outcome|missed-mess/.test(reason), `${reason} ${complaint.text}`)
+        : this.grounds(
+            /lost-writes|unknown-outcome|missed-mess/.test(reason),
+            `${reason} ${complaint.text}`,
+            application,
+          )
       if (excuse) count(this.tally, excuse)
       else this.complaints.judge(proxy, name, complaint)
       if (hasEnded) world.time.after(RECONNECT_MS, again)
       else again()
     }
-    const application = new Kind(world, Kind === Subscriber ? hosts : hosts[0], name, complain)
+    const application = new Kind(world, Kind === this.Subscriber ? hosts : hosts[0], name, complain)
     if (!this.areBusy) application.pausesMs = LONG_PAUSES_MS
     // A host without power closes nothing.
     for (const { life } of proxies) life.atEnd.add(() => application.complain('its proxy has ended', ''))

@@ -16,6 +16,21 @@ const MARK_MS = 100
 /** The subscriptions through which a message on each channel arrives. */
 const WAYS: Record<string, string[]> = { a: ['a', 'a*'], ab: ['a*', '*b'], s: ['s'], t: [], other: [] }
 
+/** How it differs before shards. */
+export interface Manner {
+  /** The hash tags of its shard channel, and of the key of its scripts and transactions. */
+  readonly channelTag: string
+  readonly keyTag: string
+  /** Those of `WAYS` on which it publishes. */
+  readonly channels: readonly string[]
+  /** False if messages may overtake each other. Then it is judged only at the end whether all have come. */
+  readonly isOrdered: boolean
+  /** A pattern that it subscribes to, and that matches none of its messages. */
+  readonly idlePattern?: string | undefined
+}
+
+const USUAL: Manner = { channelTag: '', keyTag: '', channels: Object.keys(WAYS), isOrdered: true }
+
 interface Connection {
   send(lines: readonly string[], then?: (reply: string) => void): void
   readonly inFlight: { readonly at: number; readonly then?: (reply: string) => void }[]
@@ -41,19 +56,28 @@ export class Subscriber {
   private toggled: 'off' | 'changing' | 'on' = 'off'
   private listening!: Connection
   private publishing: Connection | null = null
+  private readonly manner: Manner
   private readonly world: World
   private readonly name: string
   private readonly life: Life
   private readonly onComplaint: (complaint: Complaint) => void
 
-  constructor(world: World, proxies: string[], name: string, onComplaint: (complaint: Complaint) => void) {
+  constructor(
+    world: World,
+    proxies: string[],
+    name: string,
+    onComplaint: (complaint: Complaint) => void,
+    manner = USUAL,
+  ) {
     const { random, time } = world
+    this.manner = manner
     this.world = world
     this.name = name
     this.life = new Life(time, `10.0.4.${random.between(1, 9)}`)
     this.onComplaint = onComplaint
     const kind = random.pick(['RESP2', 'RESP3', 'one connection'])
-    const lines = ['SUBSCRIBE @a', 'PSUBSCRIBE @a*', 'PSUBSCRIBE @*b', 'SSUBSCRIBE @s']
+    const lines = ['SUBSCRIBE @a', 'PSUBSCRIBE @a*', 'PSUBSCRIBE @*b', `SSUBSCRIBE ${manner.channelTag}@s`]
+    if (manner.idlePattern !== undefined) lines.push(`PSUBSCRIBE ${manner.idlePattern}`)
     const begin = (publishing: Connection): void => {
       this.publishing = publishing
       this.markedAt = time.now - MARK_MS
@@ -126,17 +150,19 @@ export class Subscriber {
 
   private publish(): void {
     const { random } = this.world
-    const channel = random.pick(Object.keys(WAYS))
-    const owed = new Set(channel === 't' && this.toggled === 'on' ? ['t'] : WAYS[channel])
+    const { channels, channelTag, isOrdered, keyTag } = this.manner
+    const channel = random.pick(channels)
+    const keys = keyTag === '' ? '0' : `1 ${keyTag}`
+    const owed = new Set(channel === 't' && this.toggled === 'on' && isOrdered ? ['t'] : WAYS[channel])
     const message: Published = { owed, got: new Set(), sentAt: this.world.time.now, isAnswered: false }
     const words = `@${channel} ${this.published.push(message) - 1}`
     const lines = random.pick([
       [`PUBLISH ${words}`],
-      ['MULTI', 'INCR @n', `PUBLISH ${words}`, 'EXEC'],
-      [`EVAL ${PUBLISH} 0 ${words}`],
-      [`EVAL redis.set_repl(redis.REPL_NONE);${PUBLISH} 0 ${words}`],
+      ['MULTI', `INCR ${keyTag}@n`, `PUBLISH ${words}`, 'EXEC'],
+      [`EVAL ${PUBLISH} ${keys} ${words}`],
+      [`EVAL redis.set_repl(redis.REPL_NONE);${PUBLISH} ${keys} ${words}`],
     ])
-    this.publishing!.send(channel === 's' ? [`SPUBLISH ${words}`] : lines, reply => {
+    this.publishing!.send(channel === 's' ? [`SPUBLISH ${channelTag}${words}`] : lines, reply => {
       if (REFUSAL.test(reply)) owed.clear()
       message.isAnswered = true
       this.answered++
@@ -149,6 +175,7 @@ export class Subscriber {
     if (got === undefined || got.has(way)) return this.complain(`message ${number} arrives again by ${way}`)
     if (number < this.latest) return this.complain(`message ${number} arrives after ${this.latest}`)
     got.add(way)
+    if (!this.manner.isOrdered) return
     this.latest = number
     this.markedAt = this.published[number]!.sentAt - MARK_MS
     this.judge()

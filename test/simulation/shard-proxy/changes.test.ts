@@ -178,44 +178,6 @@ test('requests follow ASK while a slot is moved key by key', () => {
   expect(stringsOf(client.replies[0]!)).toEqual(['4', '2'])
 })
 
-test.each([
-  ['its shard fails over', 'SUBSCRIBE news', A],
-  ['another primary, whose messages may be lost, fails', 'SUBSCRIBE news', C],
-  ['the shard of its channel fails over', `SSUBSCRIBE ${B}`, B],
-])('a subscriber is closed when %s', (_, line, key) => {
-  const { connect, reasons, scene, world } = start()
-  const subscriber = connect(line)
-  world.run(200)
-  scene.owner(key)!.losePower()
-  world.runUntil(() => subscriber.isClosed, 5000)
-  expect(reasons()).toEqual(['missed-messages'])
-})
-
-test('a subscriber stays while other slots move, but not if that of its shard channel does', () => {
-  const { connect, move, scene, world } = start()
-  const [plain, sharded] = [connect('SUBSCRIBE news'), connect(`SSUBSCRIBE ${A}`)]
-  move(A, scene.owner(B)!)
-  expect(connect().ask('PUBLISH news 1')).toBe(':1')
-  world.run(50)
-  expect([plain.isClosed, plain.replies.length, sharded.isClosed, sharded.replies]).toEqual([
-    false,
-    1,
-    true,
-    [],
-  ])
-})
-
-test('a PUBLISH whose outcome is unknown is not sent again', () => {
-  const { connect, proxy, reasons, scene, world } = start()
-  const client = connect('PUBLISH news 1')
-  world.network.cut(scene.owner(A)!.host, proxy.host)
-  client.send('PUBLISH news 2')
-  world.run(30)
-  scene.owner(A)!.losePower()
-  world.runUntil(() => client.isClosed)
-  expect(reasons()).toEqual(['unknown-outcome'])
-})
-
 test('a client is idle only if it uses no shard', () => {
   const { connect, reasons, world } = start('', ['timeout 2'])
   const client = connect(`GET ${A}`)
@@ -225,60 +187,6 @@ test('a client is idle only if it uses no shard', () => {
   }
   world.run(4000)
   expect([client.isClosed, reasons()]).toEqual([true, ['server']])
-})
-
-test('a subscriber that came while another primary was cut off is closed when that is back', () => {
-  const { connect, reasons, scene, world } = start()
-  const [home, other] = [scene.owner(A)!, scene.owner(C)!]
-  scene.cut([home], [other])
-  world.run(3000)
-  const subscriber = connect('SUBSCRIBE news')
-  connect(`EVAL return(redis.call('PUBLISH','news',1)) 1 ${C}`)
-  world.run(500)
-  expect([subscriber.isClosed, subscriber.replies]).toEqual([false, []])
-  world.network.heal()
-  world.runUntil(() => subscriber.isClosed)
-  expect(reasons()).toEqual(['missed-messages'])
-})
-
-test.each([
-  ['SUBSCRIBE', [`PUBLISH ${A} first`]],
-  ['SSUBSCRIBE', [`SPUBLISH ${A} first`]],
-  ['a transaction', ['MULTI', `PUBLISH ${A} first`, 'EXEC']],
-  ['a transaction for a shard channel', ['MULTI', `SPUBLISH ${A} first`, 'EXEC']],
-])('after %s, no message of the former primary follows a later one', (_, first) => {
-  const { connect, scene, world } = start()
-  const prefix = /SPUBLISH/.test(first.join()) ? 'S' : ''
-  const [former, publisher] = [scene.owner(A)!, connect('PING')]
-  world.run(200)
-  const { network } = world
-  const { carry } = network
-  const delayed: (() => void)[] = []
-  network.carry = (from, to, arrive, wanted) => {
-    const send = () => carry.call(network, from, to, arrive, wanted)
-    if (from === former.host && scene.servers.some(({ host }) => host === to)) delayed.push(send)
-    else send()
-  }
-  expect(first.map(line => publisher.ask(line)).at(-1)).toMatch(/:0$/)
-  // This one is not marked, and must not follow the gap.
-  if (prefix === '') expect(scene.ask(former, `PUBLISH ${A} after`)).toBe(':0')
-  scene.until(() => scene.nodesOf(0).some(node => node !== former && scene.ask(node, `GET ${A}`) === '$-1'))
-  world.run(500)
-  const subscriber = connect(`${prefix}SUBSCRIBE ${A}`)
-  expect(connect().ask(`${prefix}PUBLISH ${A} second`)).toBe(':1')
-  network.carry = carry
-  for (const send of delayed) send()
-  world.runUntil(() => subscriber.isClosed || subscriber.replies.length > 1)
-  expect(subscriber.replies.map(reply => stringsOf(reply).at(-1))).toEqual(['second'])
-})
-
-test('a subscriber of notifications stays when two primaries without slot 0 lose their link', () => {
-  const { connect, scene, world } = start('', ['enable-debug-command yes'])
-  const subscriber = connect('PSUBSCRIBE *')
-  world.run(200)
-  scene.demand(scene.owner(B)!, `DEBUG CLUSTERLINK KILL FROM ${idOf(scene.owner(C)!)}`)
-  world.run(3000)
-  expect(subscriber.isClosed).toBe(false)
 })
 
 test('a command that the nodes get after the start of the proxy is routed by its own rule', () => {

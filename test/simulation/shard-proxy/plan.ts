@@ -10,6 +10,8 @@ export interface RoutedPlan extends ShardPlan {
     readonly order: 'connection' | 'release' | 'slot'
     /** After the faults a shard is added, gets slots, and is removed, while primaries fail. */
     readonly grows: boolean
+    /** Some scripts and transactions publish at other shards than that of slot 0. */
+    readonly crosses: boolean
   }
 }
 
@@ -24,6 +26,6 @@ export function routedPlanOf(seed: number): RoutedPlan {
     backups: undefined,
     // The databases with these numbers share the slots of the lists, and so move with them.
     lists: seed % 5 < 2 ? ['3', '2', '4'] : undefined,
-    routed: { spans: random.chance(0.4), order, grows: random.chance(0.25) },
+    routed: { spans: random.chance(0.4), order, grows: random.chance(0.25), crosses: random.chance(0.25) },
   }
 }

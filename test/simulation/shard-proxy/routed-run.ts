@@ -18,6 +18,7 @@ import { ProxyMachine } from '../world/proxy-machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import { applicationWith } from './application.ts'
 import type { RoutedPlan } from './plan.ts'
+import { Moves, RoutedSubscriber, subscriberWith } from './subscriber.ts'
 
 const COMMANDS = allCommands.filter(
   ({ group }) => !/^(hash|set|sorted-set|stream|bitmap|hyperloglog|geo)$/.test(group),
@@ -27,11 +28,12 @@ export class RoutedRun extends ShardRun {
   declare protected readonly plan: RoutedPlan
   private readonly site: Subject
   private readonly proxies: Proxies
+  private readonly moves: Moves
 
   constructor(plan: RoutedPlan, hooks: Hooks) {
     super(plan, hooks)
     const { lists, shards, world } = this
-    const { order, spans } = plan.routed
+    const { crosses, grows, order, spans } = plan.routed
     const config = [
       CONFIG,
       `shards ${shards.servers
@@ -44,18 +46,22 @@ export class RoutedRun extends ShardRun {
     const proxies = ['10.0.3.1', '10.0.3.2'].map(host => new ProxyMachine(world, host, [], config))
     const checksOrder = order !== 'slot' && !plan.faults.some(({ kind }) => kind === 'clock jump')
     this.site = { ...shards.subject, proxies, sentinels: [] }
-    this.proxies = new Proxies(this.site, { proxies: true }, this.tally, () => this.excuse())
+    this.proxies = new Proxies(this.site, { proxies: true }, this.tally, (_, why, client) =>
+      this.excuse(why, client),
+    )
     this.proxies.Application = applicationWith({
       tags: lists,
       databases: plan.lists?.map(Number) ?? [],
       spans,
       checksOrder,
     })
-    this.proxies.hasSubscribers = false
+    this.moves = new Moves(shards, lists)
+    this.proxies.Subscriber = subscriberWith({ tags: lists, crosses, hasMirrors: !grows, moves: this.moves })
   }
 
-  private excuse(): Excuse | false {
-    return this.losses.isAccepted && 'accepted loss'
+  private excuse(why: string, client: object): Excuse | false {
+    if (this.losses.isAccepted) return 'accepted loss'
+    return why === 'missed-messages closed' && client instanceof RoutedSubscriber && client.excuse
   }
 
   protected override supervise(server: Machine): void {
@@ -79,6 +85,7 @@ export class RoutedRun extends ShardRun {
 
   protected override look(): void {
     super.look()
+    this.moves.look()
     this.proxies.look(false)
   }
 

@@ -7,9 +7,12 @@ import { ProxyMachine } from '../world/proxy-machine.ts'
 
 /** Keys in the slots of the first, second and third shard. */
 export const [A, B, C] = ['b', 'c', 'a']
+/** A key of slot 0. */
+export const HOME = '06S'
 
 export function start(config = '', directives: string[] = []) {
-  const scene = new Scene(3, ['quorum-writes receipt', 'cluster-require-full-coverage no', ...directives])
+  const mode = directives.includes('quorum-writes no') ? [] : ['quorum-writes receipt']
+  const scene = new Scene(3, [...mode, 'cluster-require-full-coverage no', ...directives])
   const { world, servers } = scene
   const proxy = new ProxyMachine(world, '10.0.3.1', [], `shards ${servers[0].host}\n${config}`)
   proxy.boot()

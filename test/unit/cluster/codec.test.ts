@@ -51,6 +51,7 @@ const packet: fc.Arbitrary<Packet> = fc.oneof(
     type: fc.constantFrom('publish', 'publishshard'),
     header: fc.option(header, { freq: 2 }),
     isDirect: fc.boolean(),
+    isKept: fc.boolean(),
     channel: bytes,
     message: bytes,
   }),

@@ -119,6 +119,7 @@ export class Room {
       return true
     },
     reset: client => this.asked.push(`reset ${client.id}`),
-    replicate: args => this.asked.push(`replicate ${args.text(0)} ${args.text(1)} ${args.text(2)}`),
+    replicate() {},
+    passMessage: args => this.asked.push(`replicate ${args.text(0)} ${args.text(1)} ${args.text(2)}`),
   }
 }

@@ -5,22 +5,28 @@
  *
  * A mark is `scope:number:notifies`. If messages wait for a quorum, the scope is the sync set, whose later
  * leaders all have them. Otherwise it is the history of the log, which ends with its primary, or with
- * the server to which that has handed over.
+ * the server to which that has handed over. A mirror gets no messages, so only `notifies` counts for it.
  */
 import { latin1Bytes } from '../../../../shared/bytes/text.ts'
-import { type Client, clientState, type MessageFeed } from '../../../../shared/client/client.ts'
+import {
+  type Client,
+  clientState,
+  type MessageFeed,
+  type MessageKind,
+} from '../../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import { type Listening, NOTES } from '../../../../shared/resp/proxy-messages.ts'
 import type { Server } from '../../server.ts'
 import type { ProxyLinks } from '../proxy-links.ts'
 import type { Follower } from './feeds.ts'
-import { mayGetNotifications } from './interest.ts'
+import { mayGetNotifications, slotsOf } from './interest.ts'
 import { Replay, type Workshop } from './replay.ts'
 
 const { noscript } = flagBit
 const ASIDE = latin1Bytes(`${NOTES.aside}\r\n`)
 const CHANGES = /subscribe$|^reset$/
 const NOT_KEPT = 'the primary does not have all messages since then'
+const NOT_NOTIFIED = 'keyspace notifications are not kept'
 /** The time of a message may be early by so much (`TurnTime`). */
 const CLOCK_LAG_US = 1000
 
@@ -33,6 +39,8 @@ export class Feed implements MessageFeed, Follower {
   private isMarkConfirmed = false
   /** When the last request of the restoration ran. */
   private askedUs: number
+  /** Since when its client has had subscriptions in this shard. */
+  private sinceUs = Number.POSITIVE_INFINITY
   private generation: number
   private readonly links: ProxyLinks
   private readonly server: Server
@@ -62,6 +70,12 @@ export class Feed implements MessageFeed, Follower {
     if (wish === null) return false
     const { client, links, server } = this
     const [scope, number, notifies] = wish.mark.split(':')
+    const lacksNotifications = (notifies === '1' || server.notifications.isOn) && mayGetNotifications(client)
+    if (client.link!.isMirror) {
+      links.feeds.subscribers.add(this)
+      if (lacksNotifications) this.break(NOT_NOTIFIED)
+      return true
+    }
     const replay = new Replay(server.messageLog, client, wish.late, this.askedUs - CLOCK_LAG_US)
     this.generation = server.messageLog.generation
     this.replay = replay
@@ -72,6 +86,7 @@ export class Feed implements MessageFeed, Follower {
     }
     replay.cursor = Number(number)
     replay.heard = wish.heard
+    this.sinceUs = this.askedUs - 1000 * (wish.subscribedMs ?? 0)
     this.marked = wish.mark
     this.isMarkConfirmed = scope === this.setId
     links.feeds.subscribers.add(this)
@@ -80,9 +95,9 @@ export class Feed implements MessageFeed, Follower {
     if (isInherited) replay.heardUpTo = server.messageLog.inherited
     const isKnown = isInherited || scope === this.setId || scope === this.historyId
     if (!isKnown) this.break('the primary may have lost messages')
-    else if ((notifies === '1' || server.notifications.isOn) && mayGetNotifications(client))
-      this.break('keyspace notifications are not kept')
+    else if (lacksNotifications) this.break(NOT_NOTIFIED)
     else if (replay.isLost) this.break(NOT_KEPT)
+    else this.checkBus()
     return true
   }
 
@@ -110,7 +125,8 @@ export class Feed implements MessageFeed, Follower {
     const { client, links, server } = this
     if (name === 'reset' && !client.has(clientState.subscribed)) return false
     links.feeds.subscribers.add(this)
-    links.numberMessages()
+    if (!client.has(clientState.subscribed)) this.sinceUs = server.parts.clock.monotonicUs()
+    if (!client.link!.isMirror) links.numberMessages()
     server.reply.raw(this.noteOf(this.position()))
     server.confirmation.commit.showsAll(client)
     return true
@@ -122,9 +138,12 @@ export class Feed implements MessageFeed, Follower {
 
   // Messages ------------------------------------------------------------------------------------------------
 
-  admits(isNumbered: boolean): boolean {
-    if (this.phase === 'broken') return false
-    if (!isNumbered) this.tell(ASIDE)
+  admits(kind: MessageKind): boolean {
+    if (kind === 'stray') this.break('a message was published at another node, and would come out of order')
+    if (this.phase === 'broken' || kind === 'kept') return false
+    // Without a number it is not kept, and comes by the bus.
+    if (kind === 'copy' && this.server.messageLog.last === 0) return false
+    if (kind !== 'numbered' && kind !== 'copy') this.tell(ASIDE)
     else if (this.replay !== null || this.phase === 'restoring') return false
     else this.checkScope()
     return true
@@ -156,7 +175,16 @@ export class Feed implements MessageFeed, Follower {
     return this.replay === null
   }
 
-  private break(why: string): void {
+  checkBus(): void {
+    const { client, server, sinceUs } = this
+    const doubtedUs = server.clusterMessages?.doubtedUs
+    if (doubtedUs === undefined || client.link!.isMirror) return
+    if (slotsOf(client).some(slot => doubtedUs[slot]! >= sinceUs))
+      this.break('messages have been published outside the log of its shard')
+  }
+
+  break(why: string): void {
+    if (this.phase === 'broken') return
     if (this.phase === 'plain') this.server.close(this.client, true)
     this.tell(latin1Bytes(`${NOTES.gap}${why}\r\n`))
     this.phase = 'broken'
@@ -182,6 +210,7 @@ export class Feed implements MessageFeed, Follower {
 
   private position(): string {
     const { messageLog, notifications } = this.server
+    if (this.client.link!.isMirror) return `mirror:1:${Number(notifications.isOn)}`
     const historyId = this.links.reign.historyId()
     if (historyId === this.historyId && this.replay === null) this.generation = messageLog.generation
     const number = this.replay?.cursor ?? messageLog.last
@@ -205,7 +234,11 @@ function readListening(text: string): Listening | null {
   try {
     const wish: Listening = JSON.parse(text)
     const words = wish.late.flatMap(each => each.words.map(word => word))
-    const numbers = [wish.heard, ...wish.late.flatMap(({ request, ageMs }) => [request, ageMs])]
+    const numbers = [
+      wish.heard,
+      wish.subscribedMs ?? 0,
+      ...wish.late.flatMap(({ request, ageMs }) => [request, ageMs]),
+    ]
     const areTexts = [wish.mark, ...words].every(each => typeof each === 'string')
     const areNumbers = numbers.every(Number.isSafeInteger) && wish.heard >= 0
     return areTexts && areNumbers && /^([^:]+:[1-9]\d*:[01])?$/.test(wish.mark) ? wish : null

@@ -1,5 +1,6 @@
 /** Subscriptions, as a filter for messages that were published earlier. */
 import { matchGlob } from '../../../../shared/bytes/glob.ts'
+import { slotOfName } from '../../../../shared/bytes/key-slot.ts'
 import { latin1, latin1Bytes } from '../../../../shared/bytes/text.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import { mayBeNotified } from '../../../../shared/pubsub/notified.ts'
@@ -42,6 +43,12 @@ export class Interest {
 /** Its channel, after a letter that tells shard channels from others. */
 export function keyOf({ channel, isSharded }: Message): string {
   return (isSharded ? 's' : 'c') + latin1(channel)
+}
+
+/** In a cluster: the slots whose shards have its messages. */
+export function slotsOf(client: Client): number[] {
+  const slots = Array.from(client.shardChannels ?? [], name => slotOfName(name))
+  return client.subscriptions() > 0 ? [0, ...slots] : slots
 }
 
 export function mayGetNotifications({ channels, patterns }: Client): boolean {

@@ -1,0 +1,184 @@
+/**
+ * Pub/sub on the bus. A message that is published at the primary of its slot (slot 0 for a plain channel) is
+ * *kept*: it is in that shard's log, from which the subscribers of proxies get it. Any other message
+ * *crosses*: it reaches them only by the bus, without acknowledgement. So a subscriber survives a failure
+ * only if no message of its slots has crossed since it subscribed. Clients of other nodes get all by the bus.
+ */
+import { SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
+import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
+import type { MessageKind } from '../../../shared/client/client.ts'
+import type { ClusterMessages, Published } from '../../engine/above.ts'
+import type { Engine } from '../../engine/engine.ts'
+import type { Server } from '../../engine/server.ts'
+import type { Publication } from '../bus/packet.ts'
+import type { Cluster } from '../cluster.ts'
+import { type Crossing, type GossipNode, NEVER } from '../core/state.ts'
+import { watchLinks } from './lost-messages.ts'
+import type { SlotStats } from './slot-stats.ts'
+
+type Outgoing = Omit<Publication, 'header'>
+
+interface Uncommitted {
+  readonly publication: Outgoing
+  readonly historyId: string
+  /** Infinite until its transaction has ended. */
+  offset: number
+}
+
+export class BusMessages implements ClusterMessages {
+  /** For each slot, when one of its messages last crossed, or it left this shard; monotonic µs. */
+  readonly doubtedUs: Float64Array = new Float64Array(SLOT_COUNT).fill(NEVER)
+  /** When this shard last had a message for the subscribers at another. */
+  private crossedUs = NEVER
+  /** The same when `ledIn` last changed; see `Crossing`. */
+  private inheritedUs = NEVER
+  private ledIn = ''
+  private readonly ours = new Uint8Array(SLOT_COUNT)
+  private readonly uncommitted: Uncommitted[] = []
+  private readonly hasLinkChanged: () => boolean
+  private readonly engine: Engine
+  private readonly server: Server
+  private readonly cluster: Cluster
+  private readonly stats: SlotStats
+
+  constructor(engine: Engine, cluster: Cluster, stats: SlotStats) {
+    this.engine = engine
+    this.server = engine.server
+    this.cluster = cluster
+    this.stats = stats
+    this.hasLinkChanged = watchLinks(cluster)
+    cluster.topology.onChange.push(() => this.noteLeftSlots())
+    engine.propagation.onGrown.push(() => this.sendCommitted())
+  }
+
+  private get nowUs(): number {
+    return this.server.parts.clock.monotonicUs()
+  }
+
+  private get historyId(): string {
+    return this.engine.proxyLinks.reign.historyId()
+  }
+
+  // Sending -------------------------------------------------------------------------------------------------
+
+  send({ channel, isNumbered, isSharded, message, routed, waits }: Published): void {
+    const { topology } = this.cluster
+    if (isSharded) this.stats.published(channel, message)
+    const home = isSharded ? topology.myself : topology.owner(0)
+    const isHome = home === topology.myself
+    // Without an owner of slot 0, or from a script at another shard, it reaches subscribers only by the bus.
+    const isDirect = routed === 'alone' ? home !== null : routed === 'nested' && isHome
+    const type = isSharded ? 'publishshard' : 'publish'
+    const publication: Outgoing = { type, isDirect, isKept: isNumbered && isHome, channel, message }
+    if (!publication.isKept) this.noteCrossing(publication, true)
+    // A proxy repeats what a failover has undone, and the bus cannot take a message back.
+    if (routed === null || (!waits && this.uncommitted.length === 0)) return this.cluster.publish(publication)
+    this.uncommitted.push({
+      publication: { ...publication, channel: copy(channel), message: copy(message) },
+      historyId: this.historyId,
+      offset: Number.POSITIVE_INFINITY,
+    })
+    this.engine.propagation.wake()
+  }
+
+  /** A message whose primary has changed meanwhile is dropped: it may have been repeated. */
+  private sendCommitted(): void {
+    const { server, uncommitted } = this
+    if (uncommitted.length === 0) return
+    const { commit } = server.confirmation
+    const { end, openAt } = server.replicationLog
+    if (server.busy === null && openAt < 0)
+      for (let i = uncommitted.length - 1; i >= 0 && uncommitted[i]!.offset > end; i--)
+        uncommitted[i]!.offset = end
+    let count = 0
+    for (const { historyId, offset, publication } of uncommitted) {
+      const isOurs = historyId === this.historyId && !server.keyspace.state.isReplica
+      if (isOurs && commit.isEnforced && offset > commit.offset) break
+      if (isOurs) this.cluster.publish(publication)
+      count++
+    }
+    uncommitted.splice(0, count)
+    if (uncommitted.length > 0) commit.watch()
+  }
+
+  applied(isSharded: boolean): void {
+    if (!isSharded && !this.isOurs(0)) this.crossedUs = this.nowUs
+  }
+
+  crossing(): Crossing {
+    const { nowUs } = this
+    this.reviewLead()
+    const ageOf = (us: number): number => Math.floor((nowUs - us) / 1000)
+    return { ledIn: this.ledIn, ageMs: ageOf(this.crossedUs), inheritedAgeMs: ageOf(this.inheritedUs) }
+  }
+
+  private reviewLead(): void {
+    const ledIn = this.server.authority.leads ? this.historyId : ''
+    if (ledIn !== this.ledIn) this.inheritedUs = this.crossedUs
+    this.ledIn = ledIn
+  }
+
+  /** Also while a failover has given the slot to a node that we do not follow yet. */
+  private isOurs(slot: number): boolean {
+    const { topology } = this.cluster
+    return topology.isOfOurShard(slot) || topology.owner(slot)?.shardId === topology.myself.shardId
+  }
+
+  // Receiving -----------------------------------------------------------------------------------------------
+
+  /** Notes a message from the bus, and returns what it is to the subscribers of proxies. */
+  hear(publication: Publication, sender: GossipNode): MessageKind {
+    const { hasSyncSet, state } = this.cluster
+    const isOfOurShard = sender.shardId === state.myself.shardId
+    if (!publication.isKept || !isOfOurShard) this.noteCrossing(publication, isOfOurShard)
+    // Without a sync set, a promoted replica may lack it.
+    else if (hasSyncSet || !state.myself.isPrimary) return 'kept'
+    return publication.isDirect ? 'stray' : 'plain'
+  }
+
+  private noteCrossing({ channel, type }: Outgoing, isOfOurShard: boolean): void {
+    const { nowUs } = this
+    this.reviewLead()
+    this.doubtedUs[type === 'publish' ? 0 : slotOfName(latin1(channel))] = nowUs
+    if (isOfOurShard && type === 'publish') this.crossedUs = nowUs
+  }
+
+  /** A subscriber that was away meanwhile has not been told, and the slot may come back. */
+  private noteLeftSlots(): void {
+    const { topology } = this.cluster
+    const { nowUs, ours } = this
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      if (topology.owner(slot) === null) continue
+      const isOurs = this.isOurs(slot)
+      if (ours[slot] === 1 && !isOurs) this.doubtedUs[slot] = nowUs
+      ours[slot] = Number(isOurs)
+    }
+  }
+
+  /** Another primary says that a message of its shard, so long ago, may not have reached this node. */
+  missed(ageMs: number): void {
+    this.doubtedUs[0] = Math.max(this.doubtedUs[0]!, this.nowUs - 1000 * ageMs)
+    for (const { link } of this.server.clients.byId.values()) link?.feed?.checkBus()
+  }
+
+  cron(): void {
+    const { state } = this.cluster
+    this.sendCommitted()
+    // Redis, Valkey and release 0.6.0 would not say that a message has crossed.
+    if (state.voters().some(({ claim }) => claim !== null && claim.wallMs === undefined))
+      this.doubtedUs[0] = this.nowUs
+    if (!this.hasLinkChanged()) return
+    const { clients, confirmation } = this.server
+    for (const client of clients.byId.values()) {
+      const { link } = client
+      if (link === null || link.isMirror || client.subscriptions() === 0) continue
+      if (link.feed === null) link.dismiss()
+      else if (confirmation.commit.rule?.applies(client)) link.feed.checkBus()
+      else link.feed.break('another primary may have failed with a message that no replica has')
+    }
+  }
+}
+
+function copy(bytes: Uint8Array): Uint8Array {
+  return copyOf(bytes, 0, bytes.length)
+}

@@ -1,0 +1,91 @@
+/* The rules for subscribers before shards (docs/internals/shards.md). */
+import type { Edit, Rule } from '../rules.ts'
+
+const BUS = 'server/cluster/routing/bus-messages.ts'
+const FEED = 'server/engine/proxied/messages/feed.ts'
+const PACKETS = 'server/cluster/core/packets.ts'
+
+const SILENT = /expected \[ '[\d ]*' \] to deeply equal \[ '[\d ]*', 'missed-messages' \]/
+const CLOSED = /expected \[ '[\d ]*', 'missed-messages'.* to deeply equal/
+
+function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: ['simulation/shard-proxy/messages.test.ts', test], fails }
+}
+
+export const rules: Rule[] = [
+  rule(
+    'a message goes into the log of its shard',
+    'after SUBSCRIBE news, a failover of its shard loses and repeats no message',
+    /to deeply equal \[ '1 2 3', ':1' \]/,
+    ['server/engine/host.ts', 'isNumbered || routed !== null', 'false'],
+  ),
+  rule('the bus gets a message when it is committed', 'only when it is repeated', /expected \[ '1 1' \]/, [
+    BUS,
+    '(!waits && this.uncommitted.length === 0)',
+    'true',
+  ]),
+  rule('a copy from the log is only for proxies', 'and not again from the log', /expected \[ '1 1' \]/, [
+    'shared/pubsub/pubsub.ts',
+    "link === null ? kind === 'copy'",
+    'link === null ? false',
+  ]),
+  rule(
+    'a message in the log is not taken from the bus',
+    'after SUBSCRIBE news, a late copy from the former primary is not delivered',
+    /'1 2 1'/,
+    [FEED, "|| kind === 'kept'", ''],
+  ),
+  rule('a message that may have been overtaken is a gap', 'the subscribers at the new one', SILENT, [
+    FEED,
+    "kind === 'stray'",
+    'false',
+  ]),
+  rule('a subscriber does not move past a message on the bus', 'while it had no primary', SILENT, [
+    FEED,
+    'else this.checkBus()',
+    '',
+  ]),
+  rule('a new link tells of the last message on the bus', 'is closed when that is back', SILENT, [
+    PACKETS,
+    'link.toldIn === null ? ageMs : inheritedAgeMs',
+    'inheritedAgeMs',
+  ]),
+  rule('a new primary tells of the messages in its log', 'a message that it had yet to send', SILENT, [
+    BUS,
+    '!isSharded && !this.isOurs(0)',
+    'false',
+  ]),
+  rule('only a leader tells of messages on the bus', 'before a subscription does not count', CLOSED, [
+    BUS,
+    'this.server.authority.leads',
+    'this.cluster.state.myself.isPrimary',
+  ]),
+  rule(
+    'without quorum writes, any failed primary is a gap',
+    'a failure of the shard of a closes a subscriber',
+    SILENT,
+    [BUS, 'confirmation.commit.rule?.applies(client)', 'true'],
+  ),
+  rule(
+    'a slot that has been elsewhere is a gap',
+    'after SSUBSCRIBE b, a slot that has left and returned unseen closes the subscriber',
+    SILENT,
+    [BUS, 'ours[slot] === 1 && !isOurs', 'false'],
+  ),
+  rule(
+    'a handover without quorum writes keeps the marks',
+    'a handover without quorum writes loses and repeats no message',
+    /to deeply equal/,
+    ['server/node/cluster/role.ts', 'if (!this.hasCaughtUp) return', 'return'],
+  ),
+  rule('a replica that connects is told the number', 'is told their number when it connects', CLOSED, [
+    'server/engine/proxied/proxy-links.ts',
+    'if (this.server.inCluster) this.repeatNumber()',
+    '',
+  ]),
+  rule('a PUBLISH at an earlier release stays in doubt', 'has not logged messages', /expected \[\] to/, [
+    'server/commands/connection/proxy-attach.ts',
+    '(wish.lastVersion ?? 0) < SHARD_MARKS_VERSION',
+    'false',
+  ]),
+]

@@ -1,0 +1,21 @@
+/* A cluster's messages do not reach the store. test/simulation/backup/reach.test.ts has those of one shard. */
+import { expect, test } from 'vitest'
+import { blankMessages } from '../../../server/backup/blank-messages.ts'
+import { encodeRequest } from '../../support/raw-client.ts'
+
+const PREFIX = 'holdfast-message '
+const BODY = '7:PUBLISH4:news6:secret'
+
+test('the record of a message is overwritten, but no key or value that looks like one', () => {
+  const logOf = (body: string): Buffer =>
+    Buffer.concat(
+      [
+        ['SET', 'key', PREFIX + BODY],
+        ['PING', PREFIX + body],
+        ['INCR', PREFIX + BODY],
+      ].map(words => encodeRequest(words)),
+    )
+  const log = logOf(BODY)
+  blankMessages(log, ['PUBLISH', 'SPUBLISH'])
+  expect(log).toEqual(logOf('\0'.repeat(BODY.length)))
+})
