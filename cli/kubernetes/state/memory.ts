@@ -32,13 +32,13 @@ export function backupBufferOf(maxmemory: number): number {
  * @param had 0 for a new release
  */
 export function maxmemoryOf(memory: Memory, hasProxy: boolean, had: number): number {
-  const { limit, maxmemory: usual, isComputed, hasBackups, isCluster } = memory
+  const { limit, maxmemory: usual, isComputed, hasBackups } = memory
   const room = Math.floor(limit / MIB) - BUSY_RUNTIME_MIB - MESSAGES_MIB
   if (!isComputed || room <= 0) return usual
   const whole = (mebibytes: number): number => Math.floor(mebibytes) * MIB
   const besideProxy = Math.max(whole(room / OVERHEAD), Math.floor(usual / 2))
   // Switching the proxies off restarts no server, so it must not change maxmemory.
-  let least = !isCluster && (hasProxy || had === besideProxy) ? besideProxy : usual
+  let least = hasProxy || had === besideProxy ? besideProxy : usual
   const left = room - ARCHIVER_MIB
   // The buffer is an eighth of maxmemory, from 8 to 128 MiB.
   const beside = whole(
