@@ -3,11 +3,13 @@ import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
 import type { ClientOrigin } from './hub.ts'
+import type { Notices } from './notices.ts'
 import type { Common } from './shard.ts'
 
 /** The connection of one client. */
 export interface Guest {
   readonly flow: Holder
+  readonly notices: Notices
   readonly bufferedBytes: number
   refused(error: string): void
   /** Takes no more requests, and closes when those in flight are answered. */

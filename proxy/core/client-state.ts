@@ -9,6 +9,7 @@ import type { Notable } from './notable.ts'
 const SCRIPTS_MAX = 256
 const SCRIPT_BYTES_MAX = 1 << 20
 const SWITCHES = ['SETNAME', 'NO-EVICT', 'NO-TOUCH', 'QUORUM', 'IMPORT-SOURCE']
+const BEYOND_HANDSHAKE = ['AUTH', 'HELLO', 'SELECT', 'WATCH']
 const SURVIVES_RESET = /^(LIB-|CAPA)/
 
 export class ClientState {
@@ -30,6 +31,11 @@ export class ClientState {
   loggedInAt = 0
   /** Since when it has had subscriptions without a break. */
   subscribedAt = 0
+  /**
+   * Set by CLIENT MAINT_NOTIFICATIONS. It `isAsItBegan` until it logs in again, selects a database or watches
+   * a key.
+   */
+  notices: { readonly needsAddress: boolean; isAsItBegan: boolean } | null = null
   private readonly now: () => number
   private scriptBytes = 0
   private login: Words | null = null
@@ -48,6 +54,11 @@ export class ClientState {
 
   get hasLogin(): boolean {
     return this.login !== null
+  }
+
+  /** The name that CLIENT SETINFO has given, or ''. */
+  get library(): string {
+    return String(this.settings.get('LIB-NAME')?.[3] ?? '')
   }
 
   get isTracking(): boolean {
@@ -106,6 +117,12 @@ export class ClientState {
     else if (kind === 'setting') this.settings.set(name === 'READWRITE' ? 'READONLY' : name, words)
     else if (name.endsWith('WATCH')) this.isWatching = name === 'WATCH'
     if (name === 'SELECT') this.db = Number(words[1])
+    if (BEYOND_HANDSHAKE.includes(name)) this.noteChange()
+  }
+
+  /** It has set something that a library's handshake would not set on a new connection. */
+  noteChange(): void {
+    if (this.notices !== null) this.notices.isAsItBegan = false
   }
 
   noteScript(args: Args): void {
@@ -186,6 +203,7 @@ export class ClientState {
     this.subscribed = 0
     this.db = 0
     this.login = null
+    this.notices = null
     this.tracking.clear()
     this.subscriptions.clear()
     for (const name of this.settings.keys()) if (!SURVIVES_RESET.test(name)) this.settings.delete(name)

@@ -90,6 +90,13 @@ function withRestOfTimeout(name: string, words: readonly string[], waitedMs: num
   return words.with(at, String(Math.max(1, Math.ceil(Number(words[at]) * unitMs - waitedMs)) / unitMs))
 }
 
+/** For how long a blocking request may wait. */
+export function timeoutMsOf({ name, words }: Notable): number {
+  const at = placeOfTimeout(name, words)
+  if (at === 0) return 0
+  return Number(words[at]) * (name.startsWith('B') ? 1000 : 1) || Number.POSITIVE_INFINITY
+}
+
 /** 0 if it has none. */
 function placeOfTimeout(name: string, words: readonly string[]): number {
   if (name.endsWith('MPOP')) return 1

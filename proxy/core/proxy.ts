@@ -102,8 +102,10 @@ export class ProxyNode implements Host {
     this.isDraining = true
     backend.reportChange()
     this.ports.log.notice(`Draining ${backend.sessions.size} connections`)
-    this.ports.timers.after(this.store.number('drain-timeout'), () => this.ports.exit(0))
-    for (const session of backend.sessions) session.drain()
+    const drainMs = this.store.number('drain-timeout')
+    this.ports.timers.after(drainMs, () => this.ports.exit(0))
+    for (const session of backend.sessions)
+      if (!session.notices.postponeDrain(this.now(), drainMs)) session.drain()
   }
 
   /** Writes that follow each other wake a sleeping peer once; between reads, each would. */
@@ -131,7 +133,9 @@ export class ProxyNode implements Host {
     const isReview = ++this.ticks % 10 === 0
     this.room.tick()
     budget.intake.tick(budget.isTight)
-    backend.tick(this.now(), this.store.number('hold-timeout'), isReview)
+    const [now, holdMs] = [this.now(), this.store.number('hold-timeout')]
+    backend.tick(now, holdMs, isReview)
+    for (const { notices } of backend.sessions) notices.tick(now, holdMs)
     if (isReview) {
       freeSpares()
       for (const session of budget.excess(backend.sessions)) session.evict()

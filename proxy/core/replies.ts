@@ -4,7 +4,7 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
-import { latin1 } from '../../shared/bytes/text.ts'
+import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
 import { FAREWELL, MAY_WRITE, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
@@ -13,6 +13,7 @@ import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'
 import { type Notable, readsFromNow } from './notable.ts'
+import { asksForNotices, setNotices } from './notices.ts'
 import type { Requests } from './requests.ts'
 
 const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
@@ -103,6 +104,11 @@ export class Replies {
     return null
   }
 
+  /** Whether all that may leave has left, and it has ended with a whole value. */
+  get isBetweenValues(): boolean {
+    return this.ready === 0 && !this.isTorn && this.requests.count < this.requests.opaqueFrom
+  }
+
   /** A relay would take the beginning of a message for that of a reply. */
   private get mayTear(): boolean {
     const { buf, start } = this.bytes
@@ -164,6 +170,8 @@ export class Replies {
       if (requests.multi > 0) this.noteInMulti(next, type === ERROR)
       else if (type !== ERROR && next.name === 'MULTI') requests.beginMulti()
       else if (type !== ERROR && next.kind === 'scan') state.holdings.noteScan(next, this.text(HEAD_BYTES))
+      else if (next.name === 'CLIENT' && asksForNotices(next.words))
+        this.replace(setNotices(state, next.words))
       else if (type !== ERROR) state.apply(next)
     }
     requests.answer(next)
@@ -210,6 +218,12 @@ export class Replies {
     bytes.end -= this.scanned - this.valueAt
     this.scanned = this.valueAt
     return null
+  }
+
+  /** The current value is the server's error for a request that the proxy answers itself. */
+  private replace(reply: string): void {
+    this.remove()
+    this.insert(latin1Bytes(reply))
   }
 
   private loseTrack(): null {

@@ -9,6 +9,8 @@ import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { ClientState } from './client-state.ts'
 import { Flow, type Peer, WINDOW } from './flow.ts'
 import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
+import { timeoutMsOf } from './notable.ts'
+import { Notices } from './notices.ts'
 import { Outcomes } from './outcomes.ts'
 import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
@@ -33,6 +35,7 @@ export abstract class SessionFront implements ConnectionEvents {
   phase: Phase = 'parked'
   readonly suspects: Suspects
   readonly flow: Flow
+  readonly notices: Notices
   protected readonly hub: Hub<SessionFront>
   protected readonly client: Peer
   /** In front of a cluster, this is the same object as `client`: the leg. */
@@ -71,6 +74,7 @@ export abstract class SessionFront implements ConnectionEvents {
     this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
     this.flow = new Flow(this, client, this.requests, this.replies, hub.budget)
+    this.notices = new Notices(this, client)
     this.heldAt = hub.now()
   }
 
@@ -103,6 +107,19 @@ export abstract class SessionFront implements ConnectionEvents {
     return this.requests.next?.kind === 'blocking'
   }
 
+  /** See `Notified` for these three. */
+  get blockMs(): number {
+    return this.isBlocked && this.requests.multi === 0 ? timeoutMsOf(this.requests.next!) : 0
+  }
+
+  get mayPush(): boolean {
+    return this.replies.isBetweenValues
+  }
+
+  get listens(): boolean {
+    return this.state.listens
+  }
+
   get isInMulti(): boolean {
     return this.requests.multi > 0 && this.phase !== 'closed'
   }
@@ -130,6 +147,7 @@ export abstract class SessionFront implements ConnectionEvents {
     this.requests.add(chunk, n)
     this.hub.stats.requests += this.requests.count - count
     this.flow.fromClient(this.requests.count > count)
+    this.notices.offerMove()
     if (this.requests.unsentBytes > WINDOW) this.flush()
     else this.flushSoon()
   }
@@ -155,7 +173,10 @@ export abstract class SessionFront implements ConnectionEvents {
     if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
     if (outcomes.waitsInVain) return this.close('unknown-outcome')
     this.restoration.noteBlocking()
-    if (this.replies.bytes.length > 0) flow.toClient(upstream)
+    if (this.replies.bytes.length > 0) {
+      if (!this.replies.isBetweenValues) this.notices.sending()
+      flow.toClient(upstream)
+    }
     if (upstream?.address === this.hub.primary) {
       if (!this.isHalfClosed) flow.toServer(upstream, outcomes)
       if (this.ending !== null) this.finish()
@@ -221,6 +242,7 @@ export abstract class SessionFront implements ConnectionEvents {
     if (this.phase === 'closed') return
     const { client, hub } = this
     this.ending = reason
+    this.notices.sending()
     this.replies.sendTo(client)
     this.flow.end()
     if (this.phase === 'live') this.endRecords()

@@ -8,6 +8,7 @@ import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
 import { type ClientOrigin, type Ending, endClient } from '../hub.ts'
+import { Notices } from '../notices.ts'
 import { INVALIDATE_ALL } from '../session.ts'
 import type { CloseReason } from '../stats.ts'
 import { Backpressure } from './backpressure.ts'
@@ -36,6 +37,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   readonly input: Input = new Input()
   readonly output: Output
   readonly flow: Backpressure
+  readonly notices: Notices
   caching: Args | null = null
   private readonly router: Router
   private readonly client: Accepted
@@ -66,6 +68,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.legs = new Legs(shards, origin, clientId, this.state, this)
     this.router = new Router(this)
     this.flow = new Backpressure(this, client, shards.host.budget)
+    this.notices = new Notices(this, client)
   }
 
   get isLoggedIn(): boolean {
@@ -75,6 +78,24 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
 
   get isBusy(): boolean {
     return this.router.isBusy
+  }
+
+  /** See `Notified` for these four. */
+  get awaitsReply(): boolean {
+    return this.isBusy
+  }
+
+  get blockMs(): number {
+    return Math.max(0, ...this.legs.all().map(({ session }) => session.blockMs))
+  }
+
+  get mayPush(): boolean {
+    const { bytes, isMidReply, muted } = this.output
+    return bytes.length === 0 && !isMidReply && muted === 0
+  }
+
+  get listens(): boolean {
+    return this.state.listens || this.router.subscriptions.leg !== null
   }
 
   get queuedBytes(): number {
@@ -107,6 +128,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.pump()
     if (this.isClosed) return
     this.flow.received(stats.requests > requests)
+    this.notices.offerMove()
     if (this.input.bytes > 0 || this.output.bytes.length > 0 || this.input.isBad) this.flushSoon()
   }
 
@@ -147,6 +169,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     if (!this.isClosed) this.pump()
     if (this.isClosed) return
     const wasThrottled = flow.isThrottled
+    if (output.bytes.length > 0) this.notices.sending()
     output.sendTo(this.client)
     flow.adjust()
     if ((wasThrottled || output.taskReplies.isReady) && !flow.isThrottled) this.flushSoon()
@@ -402,6 +425,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.isClosed = true
     this.ending = ending.reason
     this.legs.dropAll()
+    this.notices.sending()
     this.output.sendTo(this.client)
     this.flow.end()
     this.shards.gatherLimiter.end(this)

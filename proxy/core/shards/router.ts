@@ -16,6 +16,7 @@ import { routedCursor, slotOfArgument } from '../../../shared/command/argument-s
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
+import { asksForNotices, setNotices } from '../notices.ts'
 import { Call, THIS_SHARD } from './call.ts'
 import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
 import { needsOnlyOneShard } from './info.ts'
@@ -26,7 +27,7 @@ import { changeSetting, settingOf } from './settings.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import type { SlotMap } from './slot-map.ts'
 import { Subscriptions } from './subscriptions.ts'
-import { ask, type ClientContext, refuse, type Task } from './task.ts'
+import { ask, type ClientContext, refuse, type Task, wordsOf } from './task.ts'
 import { Transaction } from './transaction.ts'
 import { WholeTransaction } from './whole-transaction.ts'
 
@@ -219,6 +220,7 @@ export class Router {
     if (isFinal(entry)) this.startOver(entry!, args)
     else if (this.isInSubscriberMode) yield* this.answerSubscriber(entry, args)
     else if (transaction.isOpen || entry?.route === 'transaction') yield* transaction.serve(entry, args)
+    else if (entry === null && isForNotices(args)) ctx.output.reply(setNotices(ctx.state, wordsOf(args)))
     else if (plainSlotOf(entry, args, this.ctx.state.db) === TASK) yield* this.special(entry!, args)
     else yield* this.plain(entry, args)
     // CLIENT CACHING applies only to the next request or transaction.
@@ -287,6 +289,10 @@ export class Router {
   }
 }
 
+function isForNotices(args: Args): boolean {
+  return args.is(0, 'CLIENT') && asksForNotices(wordsOf(args))
+}
+
 function isFinal(entry: CommandEntry | null): boolean {
   return entry?.route === 'quit' || entry?.name === 'reset'
 }
@@ -306,7 +312,7 @@ function wouldStall(map: SlotMap, entry: CommandEntry, args: Args): boolean {
 
 /** The slot of a request by its route alone: a slot number, `ANY_SLOT` or `TASK`. */
 function plainSlotOf(entry: CommandEntry | null, args: Args, db: number): number {
-  if (entry?.route === 'transaction') return TASK
+  if (entry === null ? isForNotices(args) : entry.route === 'transaction') return TASK
   const home = databaseSlotOf(entry, db)
   if (home !== undefined) return home
   switch (entry?.route ?? 'any') {

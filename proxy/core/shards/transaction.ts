@@ -103,6 +103,7 @@ export class Transaction {
     if (!isErrorReply(reply)) {
       // If the slot has moved since an earlier WATCH, those keys are no longer watched, and EXEC must abort.
       if (watch !== null && watch.leg !== leg) this.unwatch(leg)
+      ctx.state.noteChange()
       this.watch = { place, leg: watch === null || watch.leg === leg ? leg : null }
     }
     ctx.output.reply(reply)
