@@ -242,6 +242,7 @@ export abstract class SessionFront implements ConnectionEvents {
     if (this.phase === 'closed') return
     const { client, hub } = this
     this.ending = reason
+    client.cork?.()
     this.notices.sending()
     this.replies.sendTo(client)
     this.flow.end()

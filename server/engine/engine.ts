@@ -204,6 +204,7 @@ export class Engine<Parts extends object = object> {
     reply.finish()
     clients.current = null
     if ((client.state & (closeAfterReply | closed)) === closeAfterReply) {
+      client.transport.cork?.()
       this.send()
       // A proxy needs the farewell of its dismissal, to know that the last request has not run.
       if (client.link === null || !this.waiting.dismissals.has(client)) client.transport.end()

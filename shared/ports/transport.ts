@@ -26,6 +26,11 @@ export interface Transport {
    */
   drained(callback: () => void): void
   /**
+   * `end` is about to follow, and the last bytes should arrive together with it. Otherwise a pool that has read
+   * the reply to QUIT finds the connection still open, and reuses it.
+   */
+  cork?(): void
+  /**
    * Closes the connection after everything that was sent has left. With `linger` only our side is closed:
    * bytes still arrive until the peer closes its side, or the caller destroys the connection.
    */

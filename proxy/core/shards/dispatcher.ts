@@ -425,6 +425,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.isClosed = true
     this.ending = ending.reason
     this.legs.dropAll()
+    this.client.cork?.()
     this.notices.sending()
     this.output.sendTo(this.client)
     this.flow.end()

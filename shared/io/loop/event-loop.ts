@@ -19,6 +19,7 @@ const CALLS = {
   epoll_wait: ['i32', 'u64', 'i32', 'i32'],
   recv: ['i32', 'u64', 'i32', 'i32'],
   send: ['i32', 'u64', 'i32', 'i32'],
+  setsockopt: ['i32', 'i32', 'i32', 'u64', 'i32'],
   write: ['i32', 'u64', 'i32'],
   pwrite: ['i32', 'u64', 'i32', 'u64'],
   uv_backend_fd: ['u64'],
