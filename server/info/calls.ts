@@ -3,6 +3,7 @@ import { formatHundredths } from '../../shared/bytes/double.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import { counter, gauge, type InfoField, rows, type Sample } from '../../shared/info/field.ts'
 import type { Database } from '../keyspace/database.ts'
+import { hashesWithExpiry } from '../keyspace/expiry/any-field-expires.ts'
 import { shownExpiring } from '../keyspace/table/slot-table.ts'
 import type { LatencySeries } from '../observability/latency.ts'
 import type { Subject } from './subject.ts'
@@ -130,10 +131,11 @@ export const ERRORS: readonly InfoField<Subject>[] = [
 export const KEYSPACE: readonly InfoField<Subject>[] = [
   rows<Subject, Database>({
     read: s => s.server.keyspace.databases,
-    line: db => {
+    line: (db, _, { server }) => {
       const { index, table, avgTtl } = db
       if (table.shown === 0) return null
-      return `db${index}:keys=${table.shown},expires=${shownExpiring(db)},avg_ttl=${Math.floor(avgTtl)}`
+      const keys = `keys=${table.shown},expires=${shownExpiring(db)},avg_ttl=${Math.floor(avgTtl)}`
+      return `db${index}:${keys},subexpiry=${hashesWithExpiry(server.keyspace, db)}`
     },
     labels: ({ index }) => ({ db: `db${index}` }),
     metrics: [

@@ -131,7 +131,7 @@ export function metricOnly<Subject, Value>(
 interface Rows<Subject, Row> {
   readonly read: (subject: Subject) => readonly Row[]
   /** The line for an instance in INFO, or null when it has none; if missing, INFO lists no instances. */
-  readonly line?: (row: Row, index: number) => string | null
+  readonly line?: (row: Row, index: number, subject: Subject) => string | null
   readonly labels: (row: Row, subject: Subject) => Labels
   readonly metrics: readonly Metric<Row>[]
 }
@@ -141,7 +141,7 @@ export function rows<Subject, Row>({ read, line, labels, metrics }: Rows<Subject
     tell: (subject, lines) => {
       if (line === undefined) return
       read(subject).forEach((row, index) => {
-        const text = line(row, index)
+        const text = line(row, index, subject)
         if (text !== null) lines.push(text)
       })
     },

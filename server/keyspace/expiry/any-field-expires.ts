@@ -1,8 +1,10 @@
-/** Tells whether any hash has a field that expires, which decides the format of a snapshot. */
+/** Tells which hashes have a field that expires, for the format of a snapshot and for INFO. */
+import type { Database } from '../database.ts'
 import type { Keyspace } from '../keyspace.ts'
 
 /** How many hashes are looked at; about a millisecond's work. */
 const LOOKS_MAX = 10_000
+const COUNTED_MAX = 1000
 
 /**
  * The index keeps a hash whose fields were made persistent until its old time comes, so the hashes themselves
@@ -20,4 +22,17 @@ export function anyFieldExpires({ databases, values: { hashes } }: Keyspace): bo
     }
   }
   return false
+}
+
+/** Their number in a database. Every sentinel polls INFO, so a large index is taken at its word. */
+export function hashesWithExpiry({ values: { hashes } }: Keyspace, db: Database): number {
+  const { count } = db.timedHashes
+  if (count > COUNTED_MAX) return count
+  let found = 0
+  for (let entry = 0; entry < count; entry++) {
+    db.records.load(db.timedHashes.ref(entry))
+    hashes.open(db)
+    if (hashes.nextExpiry() !== 0) found++
+  }
+  return found
 }

@@ -1,12 +1,12 @@
 /*
  * Replies about streams without the parts that must differ between two servers: when something happened, or
- * how long ago; and how many nodes an index has. Fields that 7.2 added are removed. So is the lag of groups,
+ * how long ago; and how many nodes an index has. Fields that 7.0 lacks are removed. So is the lag of groups,
  * which is wrong in 7.0 when entries were deleted; the property test of streams checks it.
  */
 import type { Reply } from '../../support/reply.ts'
 
 const times = new Set(['idle', 'seen-time'])
-const since72 = new Set(['inactive', 'active-time'])
+const since70 = /^(inactive|active-time|idmp-.*|[pi]ids-.*|nacked-count)$/
 const internal = new Set(['radix-tree-nodes'])
 const repaired = new Set(['entries-read', 'lag'])
 
@@ -83,7 +83,7 @@ function pairs(items: readonly Reply[]): [string, Reply][] | undefined {
   const found: [string, Reply][] = []
   for (let at = 0; at < items.length; at += 2) {
     const name = items[at]!
-    if (name.kind === 'bulk' && !since72.has(name.text)) found.push([name.text, items[at + 1]!])
+    if (name.kind === 'bulk' && !since70.test(name.text)) found.push([name.text, items[at + 1]!])
   }
   return found
 }

@@ -28,7 +28,9 @@ export function replyStream(ctx: ServerContext, args: Args): void {
   const shown = readShown(ctx, args)
   if (shown === null) return
   const full = args.argc > 3
-  const later = streams.ledger !== 0 || streams.usedNack || !streams.hasIdmpOf(defaultLimits)
+  // Older releases of go-redis fail at fields that they do not know, so it gets these only if in use.
+  const areUsed = streams.ledger !== 0 || streams.usedNack || !streams.hasIdmpOf(defaultLimits)
+  const later = areUsed || !ctx.client.libName.startsWith('go-redis')
   const fields = later ? idempotency(streams) : []
   ctx.reply.map((full ? 9 : 10) + fields.length)
   replyState(ctx, streams)

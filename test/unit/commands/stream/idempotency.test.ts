@@ -58,9 +58,11 @@ test('XNACK is logged by its results, and wakes a client that waits to claim', (
   expect(room.say('XPENDING s g - + 9')).toBe('[["1-0" "b" :0 :1]]')
 })
 
-test('XINFO has the later fields only for a stream that uses them', () => {
+test('go-redis gets the later fields of XINFO only for a stream that uses them', () => {
   const room = new ServerRoom()
   room.pipeline('XADD s 1-0 f v', 'XGROUP CREATE s g 0', 'XADD t 1-0 f v')
+  expect([info(room, 'idmp-duration'), info(room, 'nacked-count')]).toEqual([':100', ':0'])
+  room.say('CLIENT SETINFO LIB-NAME go-redis(,go1.24.1)')
   expect([info(room, 'idmp-duration'), info(room, 'nacked-count')]).toEqual([undefined, undefined])
   room.pipeline('XNACK s g FAIL IDS 1 1-0 FORCE', 'XACK s g 1-0', 'XCFGSET t IDMP-DURATION 100')
   expect([info(room, 'nacked-count'), info(room, 'idmp-duration', 't')]).toEqual([':0', ':100'])
