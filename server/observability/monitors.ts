@@ -5,6 +5,7 @@
 import { writeLatin1 } from '../../shared/bytes/text.ts'
 import { type Client, SILENCED } from '../../shared/client/client.ts'
 import type { Clients } from '../../shared/client/clients.ts'
+import { isPeer } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Args } from '../../shared/resp/args.ts'
@@ -55,8 +56,20 @@ export class Monitors {
     const words = Array.from({ length: args.argc }, (_, i) => visibleArg(entry, args, i))
     const line = lineOf(`+${seconds} [${client.db} ${source}]`, words)
     // A monitor's line is a reply, not a push: a client that turned replies off gets none.
-    for (const monitor of this.watching) if (!monitor.has(SILENCED)) this.clients.queue(monitor, line)
+    const isForAll = fromScript || isOfApplication(client, entry)
+    for (const monitor of this.watching)
+      if (!monitor.has(SILENCED) && (isForAll || monitor.link === null)) this.clients.queue(monitor, line)
   }
+}
+
+/**
+ * A monitor at the URL sees only such requests. Supervisors and probes have no name, but they bypass the
+ * proxy and ask only about the server and their connection.
+ */
+function isOfApplication(client: Client, { definition, flags }: CommandEntry): boolean {
+  if (client.link !== null) return client.link.isStarted
+  const isAboutData = definition.group !== 'connection' && definition.group !== 'server'
+  return !isPeer(client) && (isAboutData || (flags & flagBit.write) !== 0)
 }
 
 const ESCAPES: Record<string, string> = {

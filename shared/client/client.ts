@@ -133,6 +133,10 @@ export interface ProxiedClient {
   readonly isMirror: boolean
   /** The slots that such a proxy takes for this shard's, as in PROXY SLOTS. */
   expectedSlots: string
+  /** Whether the proxy has set the connection up, so that the requests are now the client's. */
+  readonly isStarted: boolean
+  /** The part of the connection's figures that is between the proxy and the server. */
+  readonly overhead: { commands: number; bytesIn: number; bytesOut: number }
   /** See `bind`. */
   readonly isBound: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */

@@ -23,6 +23,7 @@ export function describeClient(client: Client, now: number, argvBytes: number): 
   const kept = client.parser.kept()
   const pending = client.transport.pending()
   const able = capabilities(client)
+  const { commands = 0, bytesIn = 0, bytesOut = 0 } = client.link?.overhead ?? {}
   return (
     `id=${client.id} addr=${client.addr} laddr=${client.laddr} fd=${client.fd}` +
     ` name=${client.name.slice(0, NAME_SHOWN)} age=${seconds(now - client.createdAt)}` +
@@ -37,7 +38,8 @@ export function describeClient(client: Client, now: number, argvBytes: number): 
     ` cmd=${client.lastCommand?.name ?? 'NULL'} user=${client.user}` +
     ` redir=${client.tracking?.redirect ?? -1} resp=${client.resp3 ? 3 : 2}` +
     ` lib-name=${client.libName.slice(0, NAME_SHOWN)} lib-ver=${client.libVersion.slice(0, NAME_SHOWN)}` +
-    ` tot-net-in=${client.bytesIn} tot-net-out=${client.bytesOut} tot-cmds=${client.commandsRun}`
+    ` tot-net-in=${client.bytesIn - bytesIn} tot-net-out=${Math.max(0, client.bytesOut - bytesOut)}` +
+    ` tot-cmds=${client.commandsRun - commands}`
   )
 }
 

@@ -26,8 +26,8 @@ export interface Transport {
    */
   drained(callback: () => void): void
   /**
-   * `end` is about to follow, and the last bytes should arrive together with it. Otherwise a pool that has read
-   * the reply to QUIT finds the connection still open, and reuses it.
+   * `end` is about to follow, and the last bytes should arrive together with it. Otherwise a pool that has
+   * read the reply to QUIT finds the connection still open, and reuses it.
    */
   cork?(): void
   /**

@@ -16,6 +16,7 @@ import {
   type ProxiedClient,
 } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
+import { HELLO_CHANNEL } from '../replication/hello.ts'
 
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
@@ -113,8 +114,9 @@ export class PubSub {
     if ((kind === 'numbered' || kind === 'copy') && matching.length > 1)
       matching.sort((a, b) => (a.name < b.name ? -1 : 1))
     for (const pattern of matching) {
-      this.deliver(pattern.subscribers, [PMESSAGE, pattern.bytes, channel, message], kind)
-      receivers += pattern.subscribers.size
+      const readers = name === HELLO_CHANNEL ? withoutProxied(pattern.subscribers) : pattern.subscribers
+      this.deliver(readers, [PMESSAGE, pattern.bytes, channel, message], kind)
+      receivers += readers.size
     }
     return receivers
   }
@@ -199,6 +201,11 @@ const PUSH = 0x3e
 export const MESSAGE: Uint8Array = Buffer.from('message')
 export const PMESSAGE: Uint8Array = Buffer.from('pmessage')
 export const SMESSAGE: Uint8Array = Buffer.from('smessage')
+
+/** At the URL, a pattern does not match the sentinels' channel. */
+function withoutProxied(clients: Set<Client>): Set<Client> {
+  return new Set(clients.values().filter(({ link }) => link === null))
+}
 
 function keep(client: Client, names: Set<string>, name: string): void {
   if (!names.has(name)) client.keep(NAME_COST + name.length)

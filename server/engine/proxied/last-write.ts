@@ -3,6 +3,7 @@
  * primary then knows whether the client has lost anything. That note follows the replies and may be lost
  * alone, so another one before them says that it is due.
  */
+import { digits } from '../../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
@@ -55,6 +56,7 @@ export class LastWrite {
     this.isAnnounced = true
     reply.tap = null
     reply.raw(ANNOUNCEMENT)
+    this.client.link!.overhead.bytesOut += ANNOUNCEMENT.length
     return true
   }
 
@@ -76,8 +78,10 @@ export class LastWrite {
     if (this.offset === this.toldOffset && !this.isAnnounced) return
     if (this.isUnlogged || this.isRunning || client.has(UNTIMELY) || isAtWork(client)) return
     const historyId = this.offset > this.toldOffset ? reign.historyId() : this.historyId
-    server.reply.raw(historyId === this.historyId ? NOTE : latin1Bytes(WROTE + historyId))
+    const note = historyId === this.historyId ? NOTE : latin1Bytes(WROTE + historyId)
+    server.reply.raw(note)
     server.reply.integer(this.offset)
+    client.link!.overhead.bytesOut += note.length + digits(this.offset) + 3
     this.historyId = historyId
     this.toldOffset = this.offset
     this.isAnnounced = false

@@ -2,6 +2,7 @@
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 import { subcommandSyntax } from '../../command/help.ts'
+import { HELLO_CHANNEL } from '../../replication/hello.ts'
 import { replyChannels } from './reply-channels.ts'
 
 export const pubsubChannels = command<CommandContext>({
@@ -15,7 +16,12 @@ export const pubsubChannels = command<CommandContext>({
   flags: ['pubsub', 'loading', 'stale'],
   route: 'first',
   run(ctx, args) {
-    if (args.argc > 3) ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
-    else replyChannels(ctx, ctx.pubsub.channelNames().keys(), args.argc === 3 ? args.view(2) : null)
+    if (args.argc > 3) return ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
+    const isShown = (name: string): boolean => ctx.client.link === null || name !== HELLO_CHANNEL
+    replyChannels(
+      ctx,
+      ctx.pubsub.channelNames().keys().filter(isShown),
+      args.argc === 3 ? args.view(2) : null,
+    )
   },
 })
