@@ -180,6 +180,8 @@ test.each([
 ])('a client takes %s, and those beyond the limit are told', async (_, start, least, most) => {
   const server = await start()
   const proxy = await startProxy([await fixedSentinel(server.port)], { openFiles: 400 })
+  // Its first client shows the proxy whether the server has trunks.
+  await proxy.send('PING')
   const sockets = Array.from({ length: 330 }, () => connect({ host, port: proxy.port }).on('error', () => {}))
   const replies = await Promise.all(
     sockets.map(socket =>

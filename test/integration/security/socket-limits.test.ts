@@ -249,6 +249,7 @@ describe('with few descriptors', () => {
     }
     expect(target.sockets.length).toBeGreaterThan(10)
     expect(await send('SAVE')).toBe('+OK')
-    expect(readdirSync(`/proc/${server.pid}/fd`).length).toBeLessThan(76)
+    // The files of the save are closed in the background.
+    await expect.poll(() => readdirSync(`/proc/${server.pid}/fd`).length).toBeLessThan(76)
   })
 })
