@@ -44,7 +44,7 @@ export const ABSENT_INFO: readonly Absent[] = [
   because('Histograms of sizes would cost every write; the control port lists big keys.', 'dbN_distrib_*'),
   because(
     'Clients read these lines by position, in the form of Redis 7.2.',
-    `dbN.subexpiry dbN.keys_with_volatile_items cmdstat_*.slowlog_count cmdstat_*.slowlog_time_ms_sum
+    `dbN.keys_with_volatile_items cmdstat_*.slowlog_count cmdstat_*.slowlog_time_ms_sum
     cmdstat_*.slowlog_time_ms_max`,
   ),
   because(

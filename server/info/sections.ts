@@ -35,7 +35,7 @@ export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Health', usual: true, fields: HEALTH },
   { title: 'CPU', usual: true, fields: [...CPU, THREAD_TIMES] },
   { title: 'Modules', usual: true, fields: MODULES },
-  { title: 'Search', usual: false, fields: SEARCH },
+  { title: 'Search', usual: false, partOf: 'modules', fields: SEARCH },
   { title: 'Commandstats', usual: false, fields: COMMANDS },
   { title: 'Errorstats', usual: true, fields: ERRORS },
   { title: 'Latencystats', usual: false, fields: LATENCIES },

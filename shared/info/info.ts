@@ -13,6 +13,8 @@ export interface Section<Subject> {
    * `all`.
    */
   readonly usual: boolean | 'byName'
+  /** Another section whose name selects this one too, in lower case. */
+  readonly partOf?: string
   readonly fields: readonly InfoField<Subject>[]
 }
 
@@ -29,7 +31,8 @@ export function infoText<Subject>(
   let text = ''
   for (const section of sections) {
     const { title, usual: isUsual } = section
-    const shown = isUsual === 'byName' ? false : all || (usual && isUsual)
+    const shown =
+      isUsual === 'byName' ? false : all || (usual && isUsual) || asked.some(name => name === section.partOf)
     if (!shown && !asked.some(name => name.length === title.length && name === lowerCase(title))) continue
     text += (text === '' ? '' : '\r\n') + sectionText(section, subject)
   }

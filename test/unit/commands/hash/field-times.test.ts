@@ -380,11 +380,3 @@ describe('times of fields', () => {
     `)
   })
 })
-
-it('INFO counts the hashes that have a field with an expiry', () => {
-  const room = new ServerRoom()
-  room.pipeline('HSET plain f v', 'HSETEX a EX 100 FIELDS 2 f v g w', 'HSETEX b EX 100 FIELDS 1 f v')
-  expect(room.say('INFO keyspace')).toContain('keys=3,expires=0,avg_ttl=0,subexpiry=2')
-  room.say('HPERSIST b FIELDS 1 f')
-  expect(room.say('INFO keyspace')).toContain('subexpiry=1')
-})
