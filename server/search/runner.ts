@@ -5,17 +5,29 @@
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
+import type { ConfigStore } from '../../shared/config/store.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Engine } from '../engine/engine.ts'
 import { Wait } from '../engine/waiting/wait.ts'
 import { Captured } from '../scripting/captured.ts'
 import { SearchError } from './error.ts'
-import { type Answer, type Task, UNTIMED, WAITING } from './steps.ts'
+import { type Answer, type Task, TIMED_OUT, UNTIMED, WAITING } from './steps.ts'
 
 const IN_COMMAND_US = 1000
-const TIMED_OUT = 'Timeout limit was reached'
+/** The least time in which a query that is cut short may sort and load what it has found. */
+const FINISH_US = 500_000
 /** A late reply passes through a string. */
 const REPLY_BYTES_MAX = 500 * 2 ** 20
+
+/** What decides how a command's time ends. */
+export interface Timing {
+  /** The query's TIMEOUT, 0 for no limit; null for `search-timeout`. */
+  readonly timeoutMs: number | null
+  /** Given if the command can reply with a part of its results. */
+  readonly warnings?: Set<string> | undefined
+  /** A cursor that ended early would look complete. */
+  readonly hasCursor?: boolean
+}
 
 class Job extends Wait {
   spentUs = 0
@@ -24,15 +36,28 @@ class Job extends Wait {
   isForgotten = false
   readonly steps: Task<Answer>
   /** For its own work, not for the time in which others are served. */
-  readonly workMaxUs: number
+  workMaxUs: number
   readonly waitMaxUs: number
+  /** Null unless it may still be cut short. */
+  private warnings: Set<string> | null
 
-  constructor(client: Client, steps: Task<Answer>, timeoutMs: number | null, defaultMs: number) {
+  constructor(client: Client, steps: Task<Answer>, timing: Timing, store: ConfigStore) {
     super(client, Number.POSITIVE_INFINITY)
+    const { timeoutMs, warnings = null, hasCursor } = timing
+    this.warnings = store.text('search-on-timeout') === 'fail' || hasCursor ? null : warnings
     this.steps = steps
-    this.workMaxUs = 1000 * ((timeoutMs ?? defaultMs) || Number.POSITIVE_INFINITY)
+    this.workMaxUs = 1000 * ((timeoutMs ?? store.number('search-timeout')) || Number.POSITIVE_INFINITY)
     // Applications search right after FT.CREATE, and a few hundred vectors can take longer than the default.
     this.waitMaxUs = 1000 * (timeoutMs || Number.POSITIVE_INFINITY)
+  }
+
+  /** At its timeout: has it reply with what it has found. False if it must fail. */
+  cutShort(): boolean {
+    if (this.warnings === null) return false
+    this.warnings.add(TIMED_OUT)
+    this.warnings = null
+    this.workMaxUs = this.spentUs + Math.max(this.workMaxUs, FINISH_US)
+    return true
   }
 
   timeoutReply(): string {
@@ -58,9 +83,8 @@ export class Runner {
     this.engine = engine
   }
 
-  /** @param timeoutMs the query's TIMEOUT, if it has one; 0 for no limit */
-  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void {
-    const job = new Job(ctx.client, steps, timeoutMs, this.engine.server.store.number('search-timeout'))
+  run(ctx: ServerContext, steps: Task<Answer>, timing: Timing): void {
+    const job = new Job(ctx.client, steps, timing, this.engine.server.store)
     const outcome = this.advance(job, ctx.mayWait() ? IN_COMMAND_US : Number.POSITIVE_INFINITY)
     if (outcome === null) {
       this.engine.waiting.begin(job)
@@ -105,6 +129,7 @@ export class Runner {
           return null
         }
         if (job.spentUs <= job.workMaxUs && waitedUs <= job.waitMaxUs) continue
+        if (step.value !== WAITING && job.cutShort()) continue
         this.timeouts++
         return new SearchError(step.value === WAITING ? `${TIMED_OUT}: the index is being built` : TIMED_OUT)
       }

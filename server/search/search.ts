@@ -12,7 +12,7 @@ import type { Pieces } from '../rdb/search/graph-field.ts'
 import type { Patterns } from '../values/json/pattern.ts'
 import type * as Code from './code.ts'
 import { SearchError } from './error.ts'
-import { Runner } from './runner.ts'
+import { Runner, type Timing } from './runner.ts'
 import type { Answer, Task } from './steps.ts'
 import { isReplayed, SEARCH_KINDS, store } from './stored.ts'
 import type { Languages } from './text/language.ts'
@@ -113,9 +113,9 @@ export class Search {
   }
 
   /** Runs the steps of a command and replies, maybe after it has returned: so they must not keep `ctx`. */
-  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null = null): void {
+  run(ctx: ServerContext, steps: Task<Answer>, timing: Timing = { timeoutMs: null }): void {
     this.queries++
-    this.runner.run(ctx, steps, timeoutMs)
+    this.runner.run(ctx, steps, timing)
   }
 
   /** As in Redis, flushing database 0 drops all definitions. A writable replica's own flush keeps them. */

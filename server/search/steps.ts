@@ -6,6 +6,9 @@ export const UNTIMED = 'untimed'
 /** The same, for a query whose TIMEOUT limits how long it waits, whoever works meanwhile. */
 export const WAITING = 'waiting'
 
+/** The error of a query that has run out of time. Among its warnings, it ends the search for matches. */
+export const TIMED_OUT = 'Timeout limit was reached'
+
 /** Other commands may run during a pause, so nothing that was read from the arena is valid after it. */
 export type Pause = undefined | typeof UNTIMED | typeof WAITING
 

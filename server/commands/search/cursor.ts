@@ -30,7 +30,7 @@ const read = searchCommand({
     if (!(count >= 0)) throw new SearchError(`Bad value for COUNT: ${quoted(args.text(5))}`)
     const index = search.indexes.get(args.text(2))
     const { steps, timeoutMs } = search.aggregations.read(index, idOf(args), ctx.client.user, count)
-    search.run(ctx, steps, timeoutMs)
+    search.run(ctx, steps, { timeoutMs })
   },
 })
 

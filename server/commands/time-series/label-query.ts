@@ -37,7 +37,7 @@ export function runLabelQuery(ctx: NodeContext, name: string, args: Args, query:
     const halves = shardQueryOf(ctx, query, permits)
     const gather = clusterSearch!.shards.gatherKeys([name, ...textsOf(args, 1)], halves)
     const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
-    search.runner.run(ctx, halves.answer(gather, caller), halves.timeoutMs)
+    search.runner.run(ctx, halves.answer(gather, caller), halves)
   })
 }
 

@@ -21,7 +21,7 @@ export const search = [
     name: 'search-on-timeout',
     kind: oneOf(['return', 'fail', 'return-strict']),
     default: 'fail',
-    ignored: 'a query that runs out of time always fails',
+    about: 'with either `return`, [a query](search.md#time) that runs out of time gives what it has found',
   }),
   directive({
     name: 'search-default-scorer',

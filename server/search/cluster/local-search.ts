@@ -1,10 +1,12 @@
 /** What the cluster uses of a node's own query engine (`server/search/search.ts`). */
+
 import type { Command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Aggregations } from '../aggregate/aggregations.ts'
 import type { Catalog } from '../catalog.ts'
 import type { Indexes } from '../indexes.ts'
+import type { Timing } from '../runner.ts'
 import type { Answer, Task } from '../steps.ts'
 import type { Visibility } from '../visibility.ts'
 
@@ -14,7 +16,7 @@ export interface LocalSearch {
   readonly aggregations: Aggregations
   readonly defaultDialect: number
   visibility(ctx: ServerContext, args: Args): Visibility
-  run(ctx: ServerContext, steps: Task<Answer>, timeoutMs: number | null): void
+  run(ctx: ServerContext, steps: Task<Answer>, timing: Timing): void
 }
 
 export function changesDefinitions({

@@ -103,7 +103,7 @@ export function queryLocally(search: LocalSearch, ctx: ServerContext, name: stri
   const { read, missing } = QUERIES.get(name)!
   const query = read(search, search.indexes.get(args.text(1), missing), args, search.defaultDialect)
   const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
-  search.run(ctx, query.locally?.(caller) ?? alone(query, caller), query.timeoutMs)
+  search.run(ctx, query.locally?.(caller) ?? alone(query, caller), query)
 }
 
 /** `args` begin with the command's standard name. @throws SearchError */

@@ -111,7 +111,7 @@ export class Shards {
     const query = { words: words.with(1, index.name), dialect, origin, keys: keyRulesOf(ctx, args) }
     const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather(index)
     const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
-    search.run(ctx, shardQuery.answer(gather, caller), shardQuery.timeoutMs)
+    search.run(ctx, shardQuery.answer(gather, caller), shardQuery)
   }
 
   /** For a query that needs no index, and leaves the caller's rights to the answering node. */
@@ -133,7 +133,7 @@ export class Shards {
     switch (verb) {
       case 'ASK': {
         const shardQuery = ofKeys?.(body as Ask) ?? parts.read(body as Ask)
-        return search.run(ctx, parts.answer(client, body as Ask, shardQuery), shardQuery.timeoutMs)
+        return search.run(ctx, parts.answer(client, body as Ask, shardQuery), shardQuery)
       }
       case 'MORE':
         return reply.bulkText(parts.nextPage(client))

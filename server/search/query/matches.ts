@@ -5,7 +5,7 @@
 import type { Budget } from '../aggregate/budget.ts'
 import type { Index } from '../index/index.ts'
 import type { Source } from '../index/source.ts'
-import type { Pause, Steps } from '../steps.ts'
+import { type Pause, type Steps, TIMED_OUT } from '../steps.ts'
 import { Entry } from '../storage/entry.ts'
 import { IdSet } from '../storage/id-set.ts'
 import type { Visibility } from '../visibility.ts'
@@ -83,8 +83,18 @@ export class Run {
     return new Run(index, yield* Plan.of(index, query, budget), visibility)
   }
 
-  /** Calls `visit` for each match, in the order of `read`, while the plan has its score and distances. */
+  /**
+   * Calls `visit` for each match, in the order of `read`, while the plan has its score and distances. Ends
+   * early if the query is cut short at its timeout.
+   */
   *each(visit: (entry: Entry) => void, read: typeof readInOrder = readCandidates): Steps<void> {
+    for (const pause of this.visitAll(visit, read)) {
+      yield pause
+      if (this.plan.query.warnings.has(TIMED_OUT)) return
+    }
+  }
+
+  private *visitAll(visit: (entry: Entry) => void, read: typeof readInOrder): Steps<void> {
     const { entry, index, plan, visibility } = this
     const { root, nearest } = plan.query
     if (nearest === null) return yield* this.eachAdmitted(visit, read)

@@ -70,6 +70,24 @@ test('a timeout is an error, not a part of the results', () => {
   expect([parsed(room.finish()), room.node.search.runner.timeouts]).toEqual(['-Timeout limit was reached', 1])
 })
 
+test('with search-on-timeout return, a query gives what it has found and a warning, but a cursor fails', () => {
+  const room = indexed()
+  room.server.store.set([['search-on-timeout', 'return']])
+  const answer = (request: string) => {
+    room.begin(request)
+    return parsed(room.finish())
+  }
+  const [found] = answer('FT.SEARCH i -@t:{x} LIMIT 0 0 TIMEOUT 2')
+  expect(found).toBeGreaterThan(0)
+  expect(found).toBeLessThan(DOCUMENTS)
+  const grouped = 'FT.AGGREGATE i -@t:{x} GROUPBY 0 REDUCE COUNT 0 AS n TIMEOUT 2'
+  expect(Number(answer(grouped)[1][1])).toBeLessThan(DOCUMENTS)
+  expect(answer(`${grouped} WITHCURSOR`)).toBe('-Timeout limit was reached')
+  room.client.resp3 = true
+  room.begin('FT.SEARCH i -@t:{x} LIMIT 0 0 TIMEOUT 2')
+  expect(room.finish()).toMatch(/warning.*Timeout limit was reached/s)
+})
+
 test.each(['FT.DROPINDEX i', 'SWAPDB 0 1', 'FLUSHALL'])('%s ends a query', request => {
   const room = indexed()
   room.begin('FT.SEARCH i -@t:{x}')
