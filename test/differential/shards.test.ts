@@ -112,6 +112,7 @@ class Referee {
   }
 
   private mayRefuse(request: Request, error: string): boolean {
+    if (error.startsWith('CROSSSLOT A key of database')) return this.isWatching
     const named = /^CROSSSLOT The keys '(.*)' and '(.*)' are/s.exec(error)?.slice(1)
     if (named === undefined)
       return REFUSALS.some(([text, form]) => text.test(error) && form.test(line(request)))

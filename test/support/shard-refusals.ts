@@ -16,6 +16,7 @@ const REFUSAL = new RegExp(
     'cannot be part of a transaction',
     '^ERR With shards',
     'non local key',
+    'not in the slot of a declared key',
     "'no-cluster' flag",
     'do not hash to the same slot',
   ].join('|'),

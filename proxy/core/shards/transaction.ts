@@ -34,6 +34,7 @@ interface Step extends Queued {
 
 /** A slot, and one of its keys for error messages. */
 interface Place {
+  readonly db: number
   slot: number
   readonly key: string
 }
@@ -98,7 +99,7 @@ export class Transaction {
     const places = this.placesOf(entry, args)
     const place = watch?.place ?? places[0]!
     const other = places.find(({ slot }) => slot !== place.slot)
-    if (other !== undefined) return yield* refuse(ctx, crossSlotError([place.key, other.key]))
+    if (other !== undefined) return yield* refuse(ctx, apartError(place, other))
     const { leg, reply } = yield* ask(ctx, args, place.slot)
     if (!isErrorReply(reply)) {
       // If the slot has moved since an earlier WATCH, those keys are no longer watched, and EXEC must abort.
@@ -225,21 +226,22 @@ export class Transaction {
     const places = this.placesOf(entry, args)
     const [first] = places
     const apart = route!.startsWith('split') ? undefined : places.find(({ slot }) => slot !== first!.slot)
-    if (apart !== undefined) return crossSlotError([first!.key, apart.key])
+    if (apart !== undefined) return apartError(first!, apart)
     this.place ??= first ?? null
     const other = places.find(({ slot }) => slot !== this.place!.slot)
     if (other === undefined) return null
     const maySpan = this.watch === null && db === 0
     this.isSpanning = this.ctx.shards.spansShards && maySpan
     if (this.isSpanning) return null
-    return crossSlotError([this.place!.key, other.key]) + (maySpan ? SPAN_REMEDY : '')
+    return apartError(this.place!, other) + (maySpan ? SPAN_REMEDY : '')
   }
 
   private placesOf(entry: CommandEntry, args: Args): Place[] {
     const keys = keysOf(entry, args)
-    const slot = databaseSlotOf(entry, this.ctx.state.db)
-    if (slot !== undefined) return [{ slot, key: args.text(keys[0] ?? 0) }]
-    return keys.map(i => ({ slot: slotOfArgument(args, i), key: args.text(i) }))
+    const { db } = this.ctx.state
+    const slot = databaseSlotOf(entry, db)
+    if (slot !== undefined) return [{ db, slot, key: args.text(keys[0] ?? 0) }]
+    return keys.map(i => ({ db, slot: slotOfArgument(args, i), key: args.text(i) }))
   }
 
   /**
@@ -308,4 +310,10 @@ export class Transaction {
     const again = this.isSpanning ? [] : this.queued.map(({ args }) => args)
     return [MULTI, ...again].map(request => legs.send(leg, request, new Call(route.slot)))
   }
+}
+
+/** The databases differ if SELECT has followed WATCH. */
+function apartError(a: Place, b: Place): string {
+  if (a.db === b.db) return crossSlotError([a.key, b.key])
+  return `CROSSSLOT A key of database ${a.db} is watched, so one of database ${b.db} must wait for UNWATCH`
 }
