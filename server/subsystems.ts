@@ -14,6 +14,7 @@ import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
 import type { Health } from './health/health.ts'
+import type { Database } from './keyspace/database.ts'
 import type { SharedLibraries } from './libraries/shared-libraries.ts'
 import type { Restore } from './log/backup-notes.ts'
 import type { Migrations } from './migration/migrations.ts'
@@ -90,6 +91,7 @@ export interface LazyCode {
   memoryStats(): { replyStats: Run }
   streamInfo(): { replyStream: Run }
   xnack(): { runXnack: Run }
+  xxh(): { digestOf(db: Database): string; contentId(args: Args, from: number): Uint8Array }
 }
 
 export interface Subsystems {

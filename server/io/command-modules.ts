@@ -17,6 +17,7 @@ import type * as Increx from '../commands/string/increx-code.ts'
 import type * as Lcs from '../commands/string/reply-common.ts'
 import type * as Series from '../commands/time-series/queries.ts'
 import type * as Similar from '../commands/vector-set/reply-similar.ts'
+import type * as Xxh from '../commands/xxh.ts'
 import type * as Migrate from '../migration/migrations.ts'
 import type { NodePorts } from '../node/ports.ts'
 import type * as Trunks from '../node/served-trunk.ts'
@@ -69,4 +70,5 @@ export const lazyCode: NodePorts['lazyCode'] = {
   ),
   trunks: lazyModule<typeof Trunks>(() => createRequire(import.meta.url)('../node/served-trunk.ts')),
   xnack: lazyModule<typeof Xnack>(() => createRequire(import.meta.url)('../commands/stream/xnack-code.ts')),
+  xxh: lazyModule<typeof Xxh>(() => createRequire(import.meta.url)('../commands/xxh.ts')),
 }

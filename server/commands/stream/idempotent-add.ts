@@ -5,7 +5,6 @@ import { Slice } from '../../values/slice.ts'
 import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
-import { contentId } from './content-id.ts'
 import { isFromLog, logOptional, logSettings } from './optional-log.ts'
 
 const first = new StreamId()
@@ -15,13 +14,11 @@ export class IdempotentAdd {
   readonly pid = new Slice()
   readonly iid = new Slice()
 
-  /** Takes them from these arguments; without `iidAt` (0), the second from the entry at `entryAt`. */
-  take(args: Args, pidAt: number, iidAt: number, entryAt: number): void {
-    const { buf, off, len } = args
+  /** Takes them from these arguments. With IDMPAUTO, `iid` is the bytes that it has computed. */
+  take({ buf, off, len }: Args, pidAt: number, iid: number | Uint8Array): void {
     this.pid.set(buf, off[pidAt]!, len[pidAt]!)
-    if (iidAt !== 0) return this.iid.set(buf, off[iidAt]!, len[iidAt]!)
-    const content = contentId(args, entryAt)
-    this.iid.set(content, 0, content.length)
+    if (typeof iid === 'number') this.iid.set(buf, off[iid]!, len[iid]!)
+    else this.iid.set(iid, 0, iid.length)
   }
 
   /**

@@ -1,7 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { NODE_BYTES_MAX } from '../../values/stream/stream-entries.ts'
@@ -16,7 +16,7 @@ const options = new TrimOptions()
 const idempotent = new IdempotentAdd()
 const id = new StreamId()
 
-export const xadd = command<ServerContext>({
+export const xadd = command<NodeContext>({
   name: 'XADD',
   group: 'stream',
   since: '5.0.0',
@@ -63,7 +63,7 @@ export const xadd = command<ServerContext>({
     } else streams.open(db)
     const isIdempotent = options.pidAt !== 0
     if (isIdempotent) {
-      idempotent.take(args, options.pidAt, options.iidAt, from)
+      idempotent.take(args, options.pidAt, options.iidAt || ctx.node.lazyCode.xxh().contentId(args, from))
       if (ref !== 0 && options.idForm === 'auto' && idempotent.answerDuplicate(ctx, args, streams)) return
     }
     if (ref !== 0) options.demandHeap(ctx, streams)
@@ -111,7 +111,7 @@ function newId(now: number): string | null {
 const NOT_ABOVE = 'ERR The ID specified in XADD is equal or smaller than the target stream top item'
 
 /** Returns whether any entry was removed. */
-function trim(ctx: ServerContext, args: Args, streams: Streams): boolean {
+function trim(ctx: NodeContext, args: Args, streams: Streams): boolean {
   ctx.db.changing()
   const trimmed = options.apply(streams) > 0
   if (trimmed) ctx.event(args, 1, 't', 'xtrim')
@@ -122,7 +122,7 @@ function trim(ctx: ServerContext, args: Args, streams: Streams): boolean {
  * Remembers the new entry. Logs a plain XADD, which every replica accepts, and the trimming last: Redis
  * remembers only an entry that exists.
  */
-function remember(ctx: ServerContext, args: Args, streams: Streams, trimmed: boolean): void {
+function remember(ctx: NodeContext, args: Args, streams: Streams, trimmed: boolean): void {
   const { idAt, removal } = options
   const logged = ctx.logAs()
   if (logged !== null) logId(logged.args(args, 0, 2), id).args(args, idAt + 1)
@@ -132,7 +132,7 @@ function remember(ctx: ServerContext, args: Args, streams: Streams, trimmed: boo
 }
 
 /** Logs the generated ID, and exactly what was trimmed. */
-function log(ctx: ServerContext, args: Args, streams: Streams): void {
+function log(ctx: NodeContext, args: Args, streams: Streams): void {
   const { idAt, idForm, removal } = options
   if (idForm === 'whole' && options.isExact) return
   const logged = ctx.logAs()

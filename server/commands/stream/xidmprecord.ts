@@ -31,7 +31,7 @@ export const xidmprecord = command<ServerContext>({
     if (ref === 0) return reply.error(errors.noSuchKey)
     const { streams } = ctx.values
     streams.open(ctx.db)
-    idempotent.take(args, 2, 3, 0)
+    idempotent.take(args, 2, 3)
     // A log also remembers entries that were deleted, and its writer may have forgotten an ID before we do.
     const checks = !isFromLog(ctx)
     if (checks && !streams.cursor.find(id)) return reply.error('ERR No such message in stream')

@@ -6,7 +6,7 @@
 import { command } from '../../../shared/command/command.ts'
 import { keyBit } from '../../../shared/command/found-keys.ts'
 import { wrongArity } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
 import { isCondition, meetsCondition } from './value-condition.ts'
@@ -14,7 +14,7 @@ import { isCondition, meetsCondition } from './value-condition.ts'
 const NOT_A_STRING = 'ERR Key should be of string type if conditions are specified'
 const BAD_CONDITION = 'ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE'
 
-export const delex = command<ServerContext>({
+export const delex = command<NodeContext>({
   name: 'DELEX',
   group: 'string',
   since: '8.4.0',

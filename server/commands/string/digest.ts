@@ -1,11 +1,10 @@
 /** DIGEST: the hash of a string, for comparison by IFDEQ and IFDNE. */
 
 import { command, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
-import { digestOf } from './value-condition.ts'
 
-export const digest = command<ServerContext>({
+export const digest = command<NodeContext>({
   name: 'DIGEST',
   group: 'string',
   since: '8.4.0',
@@ -18,6 +17,6 @@ export const digest = command<ServerContext>({
   run(ctx, args) {
     const ref = ctx.read(args, 1, type.string)
     if (ref === 0) ctx.reply.null()
-    else if (ref !== -1) ctx.reply.bulkText(digestOf(ctx))
+    else if (ref !== -1) ctx.reply.bulkText(ctx.node.lazyCode.xxh().digestOf(ctx.db))
   },
 })

@@ -4,7 +4,7 @@ import { command } from '../../../shared/command/command.ts'
 import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
 import { isPastAlready } from '../past-already.ts'
@@ -12,7 +12,7 @@ import { EXPIRY_BAD, isExpiry, readExpiry } from './expiry-option.ts'
 import { replyOld } from './reply-old.ts'
 import { asksOther, isCondition, meetsCondition } from './value-condition.ts'
 
-export const set = command<ServerContext>({
+export const set = command<NodeContext>({
   name: 'SET',
   group: 'string',
   since: '1.0.0',
@@ -63,7 +63,7 @@ function readsOld(args: Args): boolean {
   return false
 }
 
-function setWithOptions(ctx: ServerContext, args: Args): void {
+function setWithOptions(ctx: NodeContext, args: Args): void {
   let nx = false
   let xx = false
   let get = false
@@ -113,14 +113,14 @@ function setWithOptions(ctx: ServerContext, args: Args): void {
 }
 
 /** Whether the key meets the condition at argument i; null after an error reply. */
-function isMet(ctx: ServerContext, args: Args, i: number): boolean | null {
+function isMet(ctx: NodeContext, args: Args, i: number): boolean | null {
   const ref = ctx.write(args, 1, type.string)
   if (ref === -1) return null
   return ref === 0 ? asksOther(args, i) : meetsCondition(ctx, args, i)
 }
 
 /** Logs the request without GET: a replica has no client to reply to. */
-function logWithoutGet(ctx: ServerContext, args: Args): void {
+function logWithoutGet(ctx: NodeContext, args: Args): void {
   const log = ctx.logAs()?.args(args, 0, 3)
   for (let i = 3; i < args.argc; i++) if (!args.is(i, 'GET')) log?.arg(args, i)
 }
