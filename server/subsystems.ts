@@ -10,6 +10,7 @@ import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { ProxyViews } from './cluster/routing/proxy-views.ts'
 import type { Routing } from './cluster/routing/routing.ts'
+import type { countsWithin } from './commands/stream/read-limits.ts'
 import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
@@ -80,6 +81,7 @@ export interface LazyCode {
     answerGreeting(ctx: NodeContext, args: Args): void
   }
   proxy(): { runProxy: Run }
+  readLimits(): { readonly countsWithin: typeof countsWithin }
   series(): {
     replyInfo: Run
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void

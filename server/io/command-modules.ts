@@ -12,6 +12,7 @@ import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
+import type * as ReadLimits from '../commands/stream/read-limits.ts'
 import type * as Xnack from '../commands/stream/xnack-code.ts'
 import type * as Increx from '../commands/string/increx-code.ts'
 import type * as Lcs from '../commands/string/reply-common.ts'
@@ -54,6 +55,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   ),
   proxy: lazyModule<typeof Attach>(() =>
     createRequire(import.meta.url)('../commands/connection/proxy-attach.ts'),
+  ),
+  readLimits: lazyModule<typeof ReadLimits>(() =>
+    createRequire(import.meta.url)('../commands/stream/read-limits.ts'),
   ),
   series: lazyModule<typeof Series>(() =>
     createRequire(import.meta.url)('../commands/time-series/queries.ts'),

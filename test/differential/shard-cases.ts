@@ -25,7 +25,8 @@ FUNCTION DELETE lib; FUNCTION DELETE lib; FCALL put 1 c; FUNCTION LIST; FUNCTION
 FT.CREATE i ON HASH SCHEMA t TEXT n NUMERIC SORTABLE g TAG; HSET a t "red fox" n 1 g x; HSET b t "red hen" n 2 g y
 HSET c t "blue fox" n 3 g x; FT.SEARCH i fox SORTBY n; FT.SEARCH i * SORTBY n DESC LIMIT 1 2 RETURN 1 n; FT.SEARCH i "@g:{y}" NOCONTENT
 FT.AGGREGATE i * GROUPBY 1 @g REDUCE SUM 1 @n AS sum SORTBY 2 @g ASC; FT.SPELLCHECK i "hem"; FT.EXPLAIN i "red fox"; FT._LIST
-FT.ALIASADD other i; FT.SEARCH other hen NOCONTENT; FT.SYNUPDATE i 1 hen chicken; FT.SYNDUMP i; FT.DICTADD d word; FT.DICTDUMP d
+FT.ALIASADD other i; FT.ALIASLIST i
+FT.SEARCH other hen NOCONTENT; FT.SYNUPDATE i 1 hen chicken; FT.SYNDUMP i; FT.DICTADD d word; FT.DICTDUMP d
 FT.DICTDEL d word; FT.SUGADD {a}s hello 1; FT.SUGADD {b}s help 1; FT.SUGGET {a}s hel; FT.SUGLEN {b}s; FT.SUGDEL {b}s help; FT.SUGDEL {a}s hello
 FT.SEARCH none x; FT.SEARCH i "("; FT.CURSOR READ i 1; FT.ALIASDEL other; FT.DROPINDEX i DD; FT._LIST; DBSIZE`,
   'documents, series and sketches': `

@@ -3,6 +3,7 @@
 import { ftAggregate } from './aggregate.ts'
 import { ftAliasadd } from './aliasadd.ts'
 import { ftAliasdel } from './aliasdel.ts'
+import { ftAliaslist } from './aliaslist.ts'
 import { ftAliasupdate } from './aliasupdate.ts'
 import { ftAlter } from './alter.ts'
 import { ftConfig } from './config.ts'
@@ -60,6 +61,7 @@ export const searchCommands = [
   ftSugget,
   ftSuglen,
   ftSyndump,
+  ftAliaslist,
   ftSynupdate,
   ftTagvals,
   ...documentCommands,

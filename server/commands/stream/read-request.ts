@@ -4,12 +4,17 @@ import { readTimeoutMs } from '../../../shared/command/timeout.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import type { StreamId } from '../../values/stream/stream-id.ts'
 
 export interface ReadRequest {
   /** BLOCK: how long to wait in ms, 0 for ever; -1: not at all. */
   timeoutMs: number
   /** COUNT: the most entries of each stream. */
   most: number
+  /** MAXCOUNT and MAXSIZE: the most entries and bytes of the whole reply. */
+  maxCount: number
+  maxSize: number
   /** Argument of the first key, and number of keys; their IDs follow. */
   keyAt: number
   keyCount: number
@@ -23,6 +28,8 @@ export interface ReadRequest {
 const request: ReadRequest = {
   timeoutMs: -1,
   most: Number.POSITIVE_INFINITY,
+  maxCount: Number.POSITIVE_INFINITY,
+  maxSize: Number.POSITIVE_INFINITY,
   keyAt: 0,
   keyCount: 0,
   groupAt: 0,
@@ -35,7 +42,7 @@ export function readRequest(ctx: ServerContext, args: Args, isGroup: boolean): R
   const { reply } = ctx
   const name = isGroup ? 'xreadgroup' : 'xread'
   request.timeoutMs = -1
-  request.most = Number.POSITIVE_INFINITY
+  request.most = request.maxCount = request.maxSize = Number.POSITIVE_INFINITY
   request.keyAt = 0
   request.keyCount = 0
   request.groupAt = 0
@@ -72,12 +79,29 @@ export function readRequest(ctx: ServerContext, args: Args, isGroup: boolean): R
     } else if (args.is(i, 'NOACK')) {
       if (!isGroup) return fail(ctx, onlyGroups('NOACK'))
       request.noAck = true
+    } else if ((args.is(i, 'MAXCOUNT') || args.is(i, 'MAXSIZE')) && more > 0) {
+      const limit = Number(args.int64(i + 1))
+      if (limit <= 0) return fail(ctx, `ERR ${args.keyword(i)} must be a positive integer`)
+      request[args.is(i++, 'MAXSIZE') ? 'maxSize' : 'maxCount'] = limit
     } else return fail(ctx, errors.syntax)
   }
   if (request.keyAt === 0) return fail(ctx, errors.syntax)
+  if (request.most > request.maxCount && request.most !== Number.POSITIVE_INFINITY)
+    return fail(ctx, 'ERR MAXCOUNT must be greater than or equal to COUNT')
   if (!isGroup || request.groupAt > 0) return request
   reply.error('ERR Missing GROUP option for XREADGROUP')
   return null
+}
+
+/** With MAXCOUNT or MAXSIZE, the COUNT of each stream (`read-limits.ts`); otherwise null. */
+export function limitedCounts(
+  ctx: NodeContext,
+  args: Args,
+  request: ReadRequest,
+  ids: readonly (StreamId | null)[],
+): number[] | null {
+  if (Math.min(request.maxCount, request.maxSize) === Number.POSITIVE_INFINITY) return null
+  return ctx.node.lazyCode.readLimits().countsWithin(ctx, args, request, ids)
 }
 
 /** The keys of XREADGROUP. Its key spec takes a group or a consumer named STREAMS for the option. */

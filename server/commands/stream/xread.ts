@@ -1,12 +1,13 @@
 import { command } from '../../../shared/command/command.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import { type } from '../../values/type-numbers.ts'
 import { LargeEntries } from './large-entries.ts'
 import { readStrictId } from './read-id.ts'
-import { type ReadRequest, readRequest } from './read-request.ts'
+import { limitedCounts, type ReadRequest, readRequest } from './read-request.ts'
 
 const WISH = { type: type.stream, wake: 'grows', reply: 'nullArray' } as const
 const UNKNOWN_END = 'UNBLOCKED the primary has changed, and does not know what $ stood for'
@@ -15,14 +16,17 @@ LAST.setMax()
 
 const top = new StreamId()
 
-export const xread = command<ServerContext>({
+export const xread = command<NodeContext>({
   name: 'XREAD',
   group: 'stream',
   since: '5.0.0',
   arity: -4,
   summary: 'Reads the entries after an ID in each of some streams, and can wait for new ones.',
   complexity: 'O(log(N)+M) per stream, to read M of N entries.',
-  syntax: '[COUNT count:integer] [BLOCK milliseconds:integer] streams=STREAMS (key... id...)',
+  syntax:
+    '[COUNT count:integer] ' +
+    '[MAXCOUNT maxcount:integer@8.10.0] [MAXSIZE maxsize:integer@8.10.0] ' +
+    '[BLOCK milliseconds:integer] streams=STREAMS (key... id...)',
   flags: ['readonly', 'blocking', 'movablekeys'],
   keys: [
     {
@@ -81,13 +85,14 @@ function readIds(ctx: ServerContext, args: Args, request: ReadRequest): StreamId
 }
 
 /** Replies with the entries after the IDs; false when there are none. */
-function replyNew(ctx: ServerContext, args: Args, request: ReadRequest, ids: StreamId[]): boolean {
+function replyNew(ctx: NodeContext, args: Args, request: ReadRequest, ids: StreamId[]): boolean {
   const { reply, db } = ctx
   const { streams } = ctx.values
-  const { keyAt, keyCount, most } = request
+  const { keyAt, keyCount } = request
+  const counts = limitedCounts(ctx, args, request, ids)
   let served = 0
   for (let k = 0; k < keyCount; k++) {
-    if (db.peek(args, keyAt + k) === 0) continue
+    if (counts?.[k] === 0 || db.peek(args, keyAt + k) === 0) continue
     streams.open(db)
     if (hasBehind(streams, ids[k]!)) served++
   }
@@ -95,7 +100,8 @@ function replyNew(ctx: ServerContext, args: Args, request: ReadRequest, ids: Str
   if (reply.resp3) reply.map(served)
   else reply.array(served)
   for (let k = 0; k < keyCount; k++) {
-    if (db.peek(args, keyAt + k) === 0) continue
+    const most = counts?.[k] ?? request.most
+    if (most === 0 || db.peek(args, keyAt + k) === 0) continue
     streams.open(db)
     const id = ids[k]!
     if (!hasBehind(streams, id)) continue

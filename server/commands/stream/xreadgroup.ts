@@ -1,6 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { PENDING_BYTES } from '../../values/stream/pending-entry.ts'
 import { replyId } from '../../values/stream/reply-id.ts'
 import type { Streams } from '../../values/stream/stream.ts'
@@ -10,7 +11,7 @@ import { findIdle, type IdleEntries, replyIdle } from './claim-idle.ts'
 import { inError, openConsumer } from './consumer.ts'
 import { GroupLog } from './group-log.ts'
 import { readStrictId } from './read-id.ts'
-import { groupReadKeys, type ReadRequest, readRequest } from './read-request.ts'
+import { groupReadKeys, limitedCounts, type ReadRequest, readRequest } from './read-request.ts'
 import { hasBehind } from './xread.ts'
 
 const WISH = { type: type.stream, wake: 'growsOrGoes', reply: 'nullArray' } as const
@@ -19,7 +20,7 @@ LAST.setMax()
 
 const at = new StreamId()
 
-export const xreadgroup = command<ServerContext>({
+export const xreadgroup = command<NodeContext>({
   name: 'XREADGROUP',
   group: 'stream',
   since: '5.0.0',
@@ -27,8 +28,9 @@ export const xreadgroup = command<ServerContext>({
   summary: 'Hands a consumer entries that are new to its group, or its pending ones. Can wait.',
   complexity: 'O(M*log(N)) per stream, to deliver M of N entries.',
   syntax:
-    'group-block=GROUP (group consumer) [COUNT count:integer] [BLOCK milliseconds:integer] ' +
-    '[CLAIM min-idle-time:integer@8.4.0] [NOACK] streams=STREAMS (key... id...)',
+    'group-block=GROUP (group consumer) [COUNT count:integer] ' +
+    '[MAXCOUNT maxcount:integer@8.10.0] [MAXSIZE maxsize:integer@8.10.0] ' +
+    '[BLOCK milliseconds:integer] [CLAIM min-idle-time:integer@8.4.0] [NOACK] streams=STREAMS (key... id...)',
   flags: ['write', 'blocking', 'movablekeys'],
   keys: [
     {
@@ -93,7 +95,8 @@ function readIds(ctx: ServerContext, args: Args, request: ReadRequest): Wanted |
 }
 
 /** A bound on the new entries that the open group gets. They are counted only if it matters. */
-function mostDelivered(streams: Streams, { most }: ReadRequest): number {
+function mostDelivered(streams: Streams, request: ReadRequest): number {
+  const most = Math.min(request.most, request.maxCount)
   const bound = Math.min(most, streams.length)
   if (streams.arena.allows(2 * PENDING_BYTES * bound)) return bound
   streams.readDelivered(at)
@@ -113,7 +116,7 @@ function meaningless(id: string): string {
  * do not change, wall-clock ms; otherwise null.
  */
 function serve(
-  ctx: ServerContext,
+  ctx: NodeContext,
   args: Args,
   request: ReadRequest,
   wanted: Wanted,
@@ -122,6 +125,7 @@ function serve(
   const { reply, db } = ctx
   const { streams } = ctx.values
   const { keyAt, keyCount, groupAt } = request
+  const counts = limitedCounts(ctx, args, request, wanted)
   const ready: (IdleEntries | null)[] = []
   let next = Number.POSITIVE_INFINITY
   let consumer = 0
@@ -131,10 +135,12 @@ function serve(
     if (keyCount > 1) openGroup(ctx, args, streams, groupAt)
     consumer = openConsumer(ctx, args, streams, keyAt + k, groupAt + 1, log)
     streams.readDelivered(at)
-    const idle = findIdle(streams, wanted[k] === null ? request.claimIdle : -1, request.most, ctx.now)
-    const delivers = wanted[k] === null && (idle.refs.length > 0 || hasBehind(streams, at))
+    const most = counts?.[k] ?? request.most
+    const wantsNew = wanted[k] === null && most > 0
+    const idle = findIdle(streams, wantsNew ? request.claimIdle : -1, most, ctx.now)
+    const delivers = wantsNew && (idle.refs.length > 0 || hasBehind(streams, at))
     if (!delivers || request.noAck) log.consumer(args, keyAt + k, groupAt, groupAt + 1)
-    ready.push(delivers || wanted[k] !== null ? idle : null)
+    ready.push(delivers || (wanted[k] !== null && most > 0) ? idle : null)
     next = Math.min(next, idle.next)
   }
   const served = keyCount - ready.filter(idle => idle === null).length
@@ -152,10 +158,11 @@ function serve(
     if (!reply.resp3) reply.array(2)
     reply.bulk(args.buf, args.off[keyAt + k]!, args.len[keyAt + k]!)
     const id = wanted[k]
+    const own = counts === null ? request : { ...request, most: counts[k]! }
     if (id === null || id === undefined) {
-      deliver(ctx, args, request, keyAt + k, consumer, idle.refs, log)
+      deliver(ctx, args, own, keyAt + k, consumer, idle.refs, log)
       ctx.dirty++
-    } else replyHistory(ctx, args, request, keyAt + k, id, log)
+    } else replyHistory(ctx, args, own, keyAt + k, id, log)
   }
   return null
 }

@@ -39,7 +39,7 @@ export const searchSuite: Suite = {
     FT.PROFILE index SEARCH QUERY word1
     FT.EXPLAIN|FT.EXPLAINCLI index 'all -word1'
     FT.SPELLCHECK index wort1
-    FT.INFO|FT.SYNDUMP index
+    FT.INFO|FT.SYNDUMP|FT.ALIASLIST index
     FT.TAGVALS index kind
     FT.GET|FT.MGET index doc:$any
     FT.ADD index doc:new 1 FIELDS body all ; FT.DEL index doc:new DD

@@ -69,6 +69,8 @@ test('SKIPINITIALSCAN takes only the keys that are written later', () => {
 
 test('aliases', () => {
   const room = filled().load('FT.CREATE k PREFIX 1 b: SCHEMA t TAG', 'FT.ALIASADD now i')
+  const lists = ['i', 'k', 'none'].map(name => room.ask(`FT.ALIASLIST ${name}`))
+  expect(lists).toEqual([['now'], [], '-Unknown index name'])
   expect(room.ask('FT.TAGVALS now t')).toEqual(['x', 'y'])
   expect(
     ['FT.ALIASADD now k', 'FT.ALIASADD k i', 'FT.ALIASADD x now', 'FT.ALIASDEL x'].map(line =>
