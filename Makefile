@@ -64,8 +64,8 @@ lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async val
 soak-snapshot: $(INSTALLED) ## save again and again while everything changes: make soak-snapshot [MINUTES=5]
 	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/soak-snapshot.ts $(MINUTES)
 
-peer-tests: dist ## run Valkey's own tests against ours: make peer-tests [UNITS="unit/multi unit/acl"]
-	@$(BIN)/node --import ./shared/io/typescript-modules.ts test/support/peer-tests.ts "$(UNITS)"
+peer-tests: dist ## run Valkey's own tests against ours: make peer-tests [UNITS="unit/multi unit/acl"] [AT=url]
+	@AT="$(AT)" $(BIN)/node --import ./shared/io/typescript-modules.ts test/support/peer-tests.ts "$(UNITS)"
 
 kube-test: dist ## the chart on a real Kubernetes of its own, as root: make kube-test [FILES="sentinels upgrade"]; see docs/contributing.md
 	@exec test/kube/main.sh $(FILES:%=test/kube/%.test.ts)

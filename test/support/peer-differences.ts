@@ -15,6 +15,7 @@ const notBuilt: Reasons = {
 }
 
 const asRedis: Reasons = {
+  'XINFO STREAM has the fields of Redis 8.8': ['XINFO FULL output'],
   'the words of errors are those of Redis': [
     "Test command check in aof won't crash",
     'CLIENT KILL with illegal arguments',

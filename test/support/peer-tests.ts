@@ -2,10 +2,13 @@
  * `make peer-tests [UNITS="unit/multi integration/aof sentinel/05-manual"]`: runs Valkey's own tests with
  * dist/. They find cases that our tests do not cover, but some expect behaviour that differs here on purpose:
  * those are listed with their reasons in peer-differences.ts. The exit code is 1 when others fail.
+ * `AT=url` runs the units about clients at the URL of an appliance with quorum writes, without the tests that
+ * need a server of their own.
  * `VERBOSE=1` prints what the tests say. Needs apt-get, tclsh, xz and Debian's redis-tools.
  */
 import { spawn } from 'node:child_process'
 import { globSync } from 'node:fs'
+import { startAppliance } from '../../cli/library/index.ts'
 import { differences, skipped } from './peer-differences.ts'
 import { chooseCli, peerSources } from './peer-sources.ts'
 
@@ -37,6 +40,9 @@ const DEFAULTS = ['expire', 'eviction', 'server-del', 'user-del'].flatMap(why =>
   'yes',
 ])
 
+const isAtUrl = process.env.AT === 'url'
+if (!isAtUrl && process.env.AT)
+  throw new Error(`AT must be url, or empty for a server, not ${process.env.AT}.`)
 const folder = peerSources()
 let passed = 0
 
@@ -95,6 +101,14 @@ async function failuresOf(unit: string): Promise<string[]> {
   // These start some 500 servers, and send them few requests.
   if (isCluster) args.push('--config', 'warm-up', 'no')
   for (const name of skipped) args.push('--skiptest', name)
+  await using stack = new AsyncDisposableStack()
+  if (isAtUrl) {
+    const config = { 'enable-debug-command': 'yes', 'enable-protected-configs': 'yes' }
+    const appliance = await startAppliance({ quorumWrites: 'receipt', config })
+    stack.defer(() => appliance.stop())
+    const { hostname, port } = new URL(appliance.url)
+    args.push('--host', hostname, '--port', port, '--tags', '-needs:repl')
+  }
   const [details] = (await outputOf('tests/test_helper.tcl', ...args)).split('The End')
   passed += details!.match(/^\[ok\]: /gm)?.length ?? 0
   if (process.env.VERBOSE) console.log(details)
@@ -110,7 +124,9 @@ async function failuresOf(unit: string): Promise<string[]> {
 
 const asked = process.argv.slice(2).flatMap(text => text.split(/\s+/).filter(Boolean))
 let failed = 0
-for (const unit of (asked.length > 0 ? asked : UNITS.trim().split(/\s+/)).flatMap(filesOf)) {
+const fits = (unit: string): boolean => !isAtUrl || /^unit\/(?!cluster)/.test(unit)
+if (!asked.every(fits)) throw new Error('At the URL, only units of unit/ can run, and none of unit/cluster.')
+for (const unit of (asked.length > 0 ? asked : UNITS.trim().split(/\s+/).filter(fits)).flatMap(filesOf)) {
   const failures = await failuresOf(unit)
   failed += failures.length
   const unexplained = failures.filter(name => !(name in differences))
