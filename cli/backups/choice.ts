@@ -134,15 +134,18 @@ async function chooseFlush(
     const doubt = `A gap in the history since ${timeText(timeMs)} may hide a later flush`
     if (gaps.includes(true) && hasSwitched)
       throw new Mistake(
-        `${doubt} on the other site. To undo one of this site, use ${waysTo([...rounds, other])}.`,
+        `${doubt} on the other site. To undo one of this site, add ${waysTo([...rounds, other])}.`,
       )
     if (gaps.includes(true) && recipient !== undefined)
-      throw new Mistake(`${doubt}. To undo one that the backups have, use ${waysTo([...rounds, other])}.`)
+      throw new Mistake(`${doubt}. To undo one that the backups have, add ${waysTo([...rounds, other])}.`)
     if (gaps.includes(true)) warn(`${doubt}.`)
   }
   if (joins && untilMs !== LATEST) await mindLaterFlush(histories, rounds.flat(), flags)
-  if (rounds.length > 1)
+  if (rounds.length > 1) {
     warn(`${rounds.length} flushes in a row count as one; add --at ${timeText(timeMs)} for the last alone.`)
+    const kinds = new Set(rounds.toReversed().map(round => flushText(round[0]!)))
+    if (kinds.size > 1) warn(`They are: ${[...kinds].join(', ')}.`)
+  }
   if (other !== undefined && joins) {
     const earlier = `An earlier ${flushText(other[0]!)} deleted ${count(keysOf(other), 'key')}`
     warn(`${earlier}; add --at ${timeText(other[0]!.timeMs)} to undo that one.`)
@@ -165,7 +168,9 @@ async function expectFlush(history: ShardHistory, flushMs: number): Promise<void
 function waysTo(rounds: readonly (readonly ShardFlush[] | undefined)[]): string {
   return rounds
     .filter(round => round !== undefined)
-    .map(round => `--at ${timeText(round[0]!.timeMs)} (${count(keysOf(round), 'key')})`)
+    .map(
+      round => `--at ${timeText(round[0]!.timeMs)} (${count(keysOf(round), 'key')}, ${flushText(round[0]!)})`,
+    )
     .join(' or ')
 }
 

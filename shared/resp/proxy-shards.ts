@@ -71,7 +71,7 @@ export const REDIRECT = '@redirect '
 
 const KEY_SHOWN = 100
 
-const USE_DATABASE = 'Use a database other than 0 (/1 in the URL), which lives on one shard'
+export const USE_DATABASE = 'Use a database other than 0 (/1 in the URL), which lives on one shard'
 
 function shown(key: string): string {
   return printable(key.slice(0, KEY_SHOWN)) + (key.length > KEY_SHOWN ? '...' : '')

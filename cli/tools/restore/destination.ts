@@ -185,11 +185,15 @@ export class Destination {
   async holdings(): Promise<string | null> {
     const { dbs } = this
     const { databases } = await this.session.info()
-    const keys = databases.reduce(
-      (sum, { db, keys }) => sum + (dbs === null || dbs.includes(db) ? keys : 0),
-      0,
+    const held = databases.filter(({ db, keys }) => keys > 0 && (dbs === null || dbs.includes(db)))
+    const keys = count(
+      held.reduce((sum, { keys }) => sum + keys, 0),
+      'key',
     )
-    if (keys > 0) return count(keys, 'key')
+    // The user may be thinking only of database 0, or of the one that was flushed last.
+    const isPlain = held.every(({ db }) => db === 0) || dbs?.length === 1
+    const numbers = held.map(({ db }) => db).join(', ')
+    if (held.length > 0) return isPlain ? keys : `${keys} in database${held.length > 1 ? 's' : ''} ${numbers}`
     if (dbs !== null) return null
     const libraries = await this.session.call('FUNCTION', 'LIST')
     return 'items' in libraries && libraries.items.length > 0 ? 'functions' : null

@@ -53,7 +53,8 @@ export class Destinations implements Disposable {
       // A flush leaves the functions.
       if (holdings === null || (holdings === 'functions' && flags.beforeFlush)) continue
       const canReplace = (isWhole || !destination.isShard) && (await destination.flushRefusal()) === null
-      const replace = canReplace ? '--replace deletes them, ' : ''
+      const others = this.all.length > 1 && !flags.beforeFlush ? ' and those of the other shards' : ''
+      const replace = canReplace ? `--replace deletes them${others}, ` : ''
       const source = isWhole ? 'backup' : 'file'
       const some = isWhole ? ', and --match or --only-db some of those' : ''
       const merge = keepsExisting(flags)

@@ -67,7 +67,9 @@ export function mergeInfo(
     sections.getOrInsert('# Cluster', new Map()).set('holdfast_missing_shards', [String(missing)])
   return [...sections]
     .map(([title, fields]) => {
-      const lines = [...fields.keys()].map(name => `${name}:${mergedValue(name, fields)}\r\n`)
+      const names = [...fields.keys()]
+      if (title === '# Keyspace') names.sort((a, b) => Number(a.slice(2)) - Number(b.slice(2)))
+      const lines = names.map(name => `${name}:${mergedValue(name, fields)}\r\n`)
       return `${title}\r\n${lines.join('')}`
     })
     .join('\r\n')

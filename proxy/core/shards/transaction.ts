@@ -8,7 +8,7 @@ import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import { crossSlotError, USE_DATABASE } from '../../../shared/resp/proxy-shards.ts'
 import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
@@ -221,8 +221,11 @@ export class Transaction {
     const { db } = this.ctx.state
     const isOfDatabase = databaseSlotOf(entry, db) !== undefined
     if (!isOfDatabase && fitsAnySlot(entry, args, db)) return null
-    if (!isOfDatabase && !decidesSlot(entry))
-      return `ERR '${name}' cannot be part of a transaction, which runs on one of the shards`
+    if (!isOfDatabase && !decidesSlot(entry)) {
+      const why = name === 'select' ? 'stays in its database' : 'runs on one of the shards'
+      const remedy = databaseSlotOf(entry, 1) === undefined ? '' : `. ${USE_DATABASE}`
+      return `ERR '${name}' cannot be part of a transaction, which ${why}${remedy}`
+    }
     const places = this.placesOf(entry, args)
     const [first] = places
     const apart = route!.startsWith('split') ? undefined : places.find(({ slot }) => slot !== first!.slot)

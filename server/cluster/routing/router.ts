@@ -8,7 +8,7 @@ import { type Client, clientState, type Queued } from '../../../shared/client/cl
 import { routedCursor, slotOfArgument, usesDatabase } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { crossSlotError, undeclaredKeyError } from '../../../shared/resp/proxy-shards.ts'
+import { crossSlotError, USE_DATABASE, undeclaredKeyError } from '../../../shared/resp/proxy-shards.ts'
 import {
   CROSS_SLOT,
   declaredSlot,
@@ -234,8 +234,10 @@ function changesDatabase(client: Client, { name }: CommandEntry, args: Args): bo
 /** The error for a call of a script whose outcome would depend on the shard to which a proxy has sent it. */
 function confined(client: Client, entry: CommandEntry, args: Args, { request }: RoutedScript): string | null {
   if (client.db !== 0 && usesDatabase(entry)) return null
-  if (entry.route === 'cursor' || entry.route?.startsWith('slots:'))
-    return `Script attempted to run '${entry.name}', which would cover only one of the shards`
+  if (entry.route === 'cursor' || entry.route?.startsWith('slots:')) {
+    const remedy = usesDatabase(entry) ? `. ${USE_DATABASE}` : ''
+    return `Script attempted to run '${entry.name}', which would cover only one of the shards${remedy}`
+  }
   const slot = client.db === 0 ? declaredSlot(request) : slotOfDatabase(client.db)
   const { at, count } = routedArguments(entry, args)
   const other = at.subarray(0, count).find(i => slotOfArgument(args, i) !== slot)

@@ -78,6 +78,15 @@ test('nothing can leave its database, and write where that one is not', () => {
   expect(direct.ask('SELECT 4')).toMatch(/cannot change the database/)
 })
 
+test('what works only in a database of its own says so, and INFO lists the databases in order', () => {
+  const it = begin()
+  const client = it.connect('SET b 1')
+  expect(it.all(client, 'MULTI', 'DBSIZE', 'EXEC')[1]).toContain('Use a database other than 0')
+  expect(client.ask("EVAL return(redis.call('KEYS','*')) 0")).toContain('Use a database other than 0')
+  for (const db of [4, 3, 1]) it.connect(`SELECT ${db}`, 'SET k 1')
+  expect(client.ask('INFO keyspace')!.match(/db\d/g)).toEqual(['db0', 'db1', 'db3', 'db4'])
+})
+
 test('a cluster client has only database 0, and one that knows better is redirected', () => {
   const it = begin()
   it.connect('SELECT 1', 'SET k 1')
