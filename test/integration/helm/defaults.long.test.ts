@@ -373,8 +373,8 @@ test('a running cluster gets the proxy only when it asks, and then keeps it and 
   await install(values, OLD)
   expect(await upgrade(values)).toContain('proxy.enabled=true switches it on')
   expect(state()).toEqual(['no', 288, false])
-  expect(await upgrade({ 'proxy.enabled': true }, '--reset-then-reuse-values')).not.toContain(
-    'behind the proxy',
+  expect(await upgrade({ 'proxy.enabled': true }, '--reset-then-reuse-values')).toContain(
+    '64Mi for subscribers behind the proxy',
   )
   await upgrade(values)
   expect(state()).toEqual(['no proxy', 288, true])
