@@ -116,7 +116,8 @@ const FAULTS: Record<string, (it: Scene) => void> = {
 
 test.each(Object.keys(FAULTS))('each message arrives once and in order through %s', fault => {
   const it = start()
-  const lines = ['SUBSCRIBE a', 'PSUBSCRIBE a* *', 'SSUBSCRIBE a']
+  // The sentinels' hellos have no number in the log.
+  const lines = ['SUBSCRIBE a', 'PSUBSCRIBE a* *', 'SSUBSCRIBE a', 'SUBSCRIBE __sentinel__:hello']
   const clients = [it.connect(...lines), it.connect('HELLO 3', ...lines)]
   const ways = (n: number): string[] => [`message a ${n}`, `pmessage * a ${n}`, `pmessage a* a ${n}`]
   it.world.run(2500)

@@ -122,7 +122,11 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await ask(source, 'SET a 1', 'FT.CREATE te:x%ts SCHEMA t TEXT')
     expect.soft(await holdfast('import', url(source, 'manual'), at(ours))).toEqual(EQUAL)
     const way = await through(source, text =>
-      text.replace('FT._LIST', 'FT._LOST').replace('search', 'absent').replace('COUNT', 'MATCH'),
+      text
+        .replace('FT._LIST', 'FT._LOST')
+        .replace('search', 'absent')
+        .replace('modules', 'missing')
+        .replace('COUNT', 'MATCH'),
     )
     expect(await holdfast('import', at(way), at(ours), '--replace', '--method', 'dump')).toMatchObject({
       code: 2,
