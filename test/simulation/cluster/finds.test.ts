@@ -342,8 +342,8 @@ keepFinds([
       setup: { shards: 3, servers: 4, nodeTimeoutMs: 600, hasNames: true, directives: [] },
       faults: [
         { atMs: 0, kind: 'moved keys', ms: 5, dice: 901 },
-        { atMs: 1, kind: 'migration with a failover', ms: 900, dice: 6541 },
-        { atMs: 2, kind: 'failover', ms: 1800, dice: 5436 },
+        { atMs: 3, kind: 'migration with a failover', ms: 900, dice: 6541 },
+        { atMs: 4, kind: 'failover', ms: 1800, dice: 5436 },
       ],
     },
   ],
