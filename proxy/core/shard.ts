@@ -64,7 +64,8 @@ export class Shard implements Hub<Session> {
     this.budget = proxy.budget
     this.usesTls = proxy.usesTls
     this.reach = new Reach(proxy.ports)
-    this.trunks = new Trunks(proxy.ports, proxy.usesTls ? null : proxy.inOneTurn)
+    // In a cluster the replies wait for the end of the round, so that those of several shards leave together.
+    this.trunks = new Trunks(proxy.ports, proxy.usesTls || id !== undefined ? null : proxy.inOneTurn)
     this.upAt = proxy.now()
   }
 
