@@ -42,11 +42,14 @@ function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): vo
   for (const [channel, subscribers] of pubsub.shardChannelNames()) {
     const slot = slotOfName(channel)
     if (topology.isOfOurShard(slot) || topology.importing.has(slot)) continue
+    // A replaced primary may follow its successor before it has heard that one claim the slots.
+    const owner = topology.owner(slot)
+    const hasMoved = owner !== null && owner.shardId !== topology.myself.shardId
     for (const client of subscribers) {
       // A client of a proxy would not know to subscribe again.
       if (client.link !== null) {
         if (client.link.feed === null) client.link.dismiss()
-        else client.link.feed.break("a shard channel's slot has moved")
+        else if (hasMoved) client.link.feed.break("a shard channel's slot has moved")
         continue
       }
       pubsub.sunsubscribe(client, channel)
