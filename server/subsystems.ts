@@ -10,7 +10,6 @@ import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { ProxyViews } from './cluster/routing/proxy-views.ts'
 import type { Routing } from './cluster/routing/routing.ts'
-import type { countsWithin } from './commands/stream/read-limits.ts'
 import type { Deployment } from './deployment/deployment.ts'
 import type { ServerContext } from './engine/context.ts'
 import type { ThreadFigures } from './engine/stats.ts'
@@ -36,6 +35,8 @@ import type { Expressions, LoadPosix } from './values/array/expressions.ts'
 import type { SearchKind } from './values/geo/search-kind.ts'
 import type { parsePath } from './values/json/path.ts'
 import type { Patterns } from './values/json/pattern.ts'
+import type { ReadRequest } from './values/stream/read-options.ts'
+import type { StreamId } from './values/stream/stream-id.ts'
 import type { LoadChecks, Verifier } from './verify/verifier.ts'
 
 type Run = (ctx: NodeContext, args: Args) => void
@@ -81,7 +82,14 @@ export interface LazyCode {
     answerGreeting(ctx: NodeContext, args: Args): void
   }
   proxy(): { runProxy: Run }
-  readLimits(): { readonly countsWithin: typeof countsWithin }
+  readLimits(): {
+    countsWithin(
+      ctx: NodeContext,
+      args: Args,
+      request: ReadRequest,
+      ids: readonly (StreamId | null)[],
+    ): number[]
+  }
   series(): {
     replyInfo: Run
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void

@@ -15,7 +15,7 @@ export function keepFinds(finds: Find[]): void {
     for (let tried = 0; tried < SEEDS_MAX && !trace.includes(sign); tried++) {
       const plan = { ...first, seed: first.seed + tried }
       const outcome = await runPlan(plan)
-      expect(outcome.violation, report(plan, outcome)).toBe(null)
+      expect(outcome.violation, `${outcome.violation?.rule}\n${report(plan, outcome)}`).toBe(null)
       trace = outcome.trace.join('\n')
     }
     expect(trace).toContain(sign)

@@ -6,9 +6,9 @@ import { digits } from '../../../shared/bytes/integer.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { EntryCursor } from '../../values/stream/entry-cursor.ts'
+import type { ReadRequest } from '../../values/stream/read-options.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
-import type { ReadRequest } from './read-request.ts'
 
 /** Upper bounds in bytes: on the headers of the reply and of a stream, and on the two numbers of CLAIM. */
 const [HEADERS_BYTES, CLAIM_BYTES] = [16, 40]

@@ -13,6 +13,12 @@ function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
 }
 
 export const rules: Rule[] = [
+  {
+    name: 'a subscriber of a shard channel stays when its primary follows a successor that has no slots yet',
+    off: [['server/cluster/routing/routing.ts', 'else if (hasMoved)', 'else']],
+    scenario: ['simulation/shard-proxy/finds.test.ts', 'follows a successor that has no slots yet'],
+    fails: /stays open/,
+  },
   rule(
     'a message goes into the log of its shard',
     'after SUBSCRIBE news, a failover of its shard loses and repeats no message',
