@@ -44,16 +44,16 @@ describe('with few descriptors', () => {
     // I/O threads would take descriptors too.
     const args = ['--appendonly', 'yes', '--save', '3600 1', '--io-threads', '1']
     const server = await startHoldfast({ openFiles: 80, args })
-    await expect
-      .poll(() => server.output)
-      .toContain('You requested maxclients of 10000 requiring at least 10045 max file descriptors.')
-    await expect
-      .poll(() => server.output)
-      .toContain(
-        'Current maximum open files is 80. maxclients has been reduced to 35 to compensate for low ulimit.',
-      )
+    // Node's own descriptors depend on the system: it has three more where the kernel allows io_uring.
+    const reduced = /maximum open files is 80\. maxclients has been reduced to (\d+) to compensate for low/
+    await expect.poll(() => server.output).toMatch(reduced)
+    const room = Number(reduced.exec(server.output)![1])
+    expect(room).toBeGreaterThan(30)
+    expect(server.output).toContain(
+      `You requested maxclients of 10000 requiring at least ${10_080 - room} max file descriptors.`,
+    )
     const { clients, refusal } = await fill(server)
-    expect([clients.length, refusal]).toEqual([35, 'ERR max number of clients reached'])
+    expect([clients.length, refusal]).toEqual([room, 'ERR max number of clients reached'])
     const ask = async (...words: string[]) => String(plain(await clients[0]!.send(...words)))
     const info = async (name: string) => new RegExp(`^${name}:(.*)\r$`, 'm').exec(await ask('INFO'))?.[1]
     expect(await info('rejected_connections')).toBe('1')
@@ -77,11 +77,11 @@ describe('with few descriptors', () => {
       expect([command, await info(ok)]).toEqual([command, 'ok'])
     }
     expect(await ask('SET', 'a', 'c')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '36')).toContain(
-      'The operating system is not able to handle the specified number of clients, try with 35',
+    expect(await ask('CONFIG', 'SET', 'maxclients', `${room + 1}`)).toContain(
+      `The operating system is not able to handle the specified number of clients, try with ${room}`,
     )
     expect(await ask('CONFIG', 'SET', 'maxclients', '10')).toBe('OK')
-    expect(await ask('CONFIG', 'SET', 'maxclients', '35')).toBe('OK')
+    expect(await ask('CONFIG', 'SET', 'maxclients', `${room}`)).toBe('OK')
     for (const client of clients) client.close()
   })
 
