@@ -69,6 +69,11 @@ export class Topology<Node extends ClusterNode = ClusterNode> {
     return this.owners[slot] === (this.myself.primary ?? this.myself)
   }
 
+  /** The same, and also while a failover has given the slot to a node that we do not follow yet. */
+  staysInOurShard(slot: number): boolean {
+    return this.isOfOurShard(slot) || this.owner(slot)?.shardId === this.myself.shardId
+  }
+
   /** Whether the slot is migrating or importing. */
   isOpen(slot: number): boolean {
     const { migrating, importing } = this

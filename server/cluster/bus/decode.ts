@@ -26,6 +26,7 @@ import {
   type Packet,
   type PacketType,
   PREFIX_BYTES,
+  PURPOSES,
   type Publication,
   SECRET_SIGNATURE,
   SIGNATURE,
@@ -195,8 +196,8 @@ function readPublication(type: Publication['type'], bytes: Buffer, last: Header 
   const channelEnd = start + bytes.readUInt32BE(start - 8)
   checkLength(bytes, channelEnd + bytes.readUInt32BE(start - 4))
   const [channel, message] = [bytes.subarray(start, channelEnd), bytes.subarray(channelEnd)]
-  const [isDirect, isKept] = [bytes[HeaderAt.isDirect] === 1, bytes[HeaderAt.isKept] === 1]
-  return { type, header, isDirect, isKept, channel, message }
+  const purpose = PURPOSES[bytes[HeaderAt.purpose]!] ?? 'plain'
+  return { type, header, purpose, isKept: bytes[HeaderAt.isKept] === 1, channel, message }
 }
 
 function readId(bytes: Buffer, at: number): string {

@@ -18,6 +18,7 @@ import {
   PACKET_TYPES,
   type Packet,
   PREFIX_BYTES,
+  PURPOSES,
   type Publication,
   SIGNATURE,
   VERSION,
@@ -136,7 +137,7 @@ function encodePublication(packet: Publication): Buffer {
   const bytes = begin(packet, 8 + channel.length + message.length)
   const at = header === null ? PREFIX_BYTES : HEADER_BYTES
   bytes[HeaderAt.isKept] = Number(packet.isKept)
-  bytes[HeaderAt.isDirect] = Number(packet.isDirect)
+  bytes[HeaderAt.purpose] = PURPOSES.indexOf(packet.purpose)
   bytes.writeUInt32BE(message.length, bytes.writeUInt32BE(channel.length, at))
   bytes.set(channel, at + 8)
   bytes.set(message, at + 8 + channel.length)

@@ -145,12 +145,17 @@ export interface Heartbeat {
   readonly extensions: Extensions
 }
 
+/**
+ * By their numbers on the wire.
+ * - `direct`: a proxy's client has sent it to the node at which the proxies' subscribers should be.
+ */
+export const PURPOSES = ['plain', 'direct'] as const
+
 export interface Publication {
   readonly type: 'publish' | 'publishshard'
   /** Null: the light header. */
   readonly header: Header | null
-  /** A proxy's client has sent it to the node at which the proxies' subscribers should be. */
-  readonly isDirect: boolean
+  readonly purpose: (typeof PURPOSES)[number]
   /** It has a number in the log of the sender, which is the primary of its slot. */
   readonly isKept: boolean
   readonly channel: Uint8Array
@@ -200,7 +205,7 @@ export const HeaderAt = {
   gossipCount: 14,
   /** In a publication, where Redis and Valkey leave these bytes empty in both kinds of header. */
   isKept: 14,
-  isDirect: 15,
+  purpose: 15,
   currentEpoch: 16,
   configEpoch: 24,
   offset: 32,

@@ -204,7 +204,7 @@ export interface Facts {
   crossing(): Crossing
 }
 
-/** The last message that our shard had for the subscribers at another (`routing/bus-messages.ts`). */
+/** The last message that our shard had for the subscribers at another (`messages/bus-messages.ts`). */
 export interface Crossing {
   /** Infinite if there has been none. */
   readonly ageMs: number

@@ -42,9 +42,7 @@ function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): vo
   for (const [channel, subscribers] of pubsub.shardChannelNames()) {
     const slot = slotOfName(channel)
     if (topology.isOfOurShard(slot) || topology.importing.has(slot)) continue
-    // A replaced primary may follow its successor before it has heard that one claim the slots.
-    const owner = topology.owner(slot)
-    const hasMoved = owner !== null && owner.shardId !== topology.myself.shardId
+    const hasMoved = topology.owner(slot) !== null && !topology.staysInOurShard(slot)
     for (const client of subscribers) {
       // A client of a proxy would not know to subscribe again.
       if (client.link !== null) {

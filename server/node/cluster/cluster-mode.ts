@@ -13,6 +13,7 @@ import { nodesFile } from '../../cluster/core/describe.ts'
 import type { Standing } from '../../cluster/core/options.ts'
 import type { GossipNode } from '../../cluster/core/state.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
+import { BusMessages } from '../../cluster/messages/bus-messages.ts'
 import type { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import {
   CorruptNodesFile,
@@ -20,7 +21,6 @@ import {
   type NodesFile,
   parseNodesFile,
 } from '../../cluster/nodes-file.ts'
-import { BusMessages } from '../../cluster/routing/bus-messages.ts'
 import { ProxyViews } from '../../cluster/routing/proxy-views.ts'
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'

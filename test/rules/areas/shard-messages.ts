@@ -1,7 +1,7 @@
 /* The rules for subscribers before shards (docs/internals/shards.md). */
 import type { Edit, Rule } from '../rules.ts'
 
-const BUS = 'server/cluster/routing/bus-messages.ts'
+const BUS = 'server/cluster/messages/bus-messages.ts'
 const FEED = 'server/engine/proxied/messages/feed.ts'
 const PACKETS = 'server/cluster/core/packets.ts'
 
@@ -27,7 +27,7 @@ export const rules: Rule[] = [
   ),
   rule('the bus gets a message when it is committed', 'only when it is repeated', /expected \[ '1 1' \]/, [
     BUS,
-    '(!waits && this.uncommitted.length === 0)',
+    '(!waits && this.uncommitted.isEmpty)',
     'true',
   ]),
   rule('a copy from the log is only for proxies', 'and not again from the log', /expected \[ '1 1' \]/, [
@@ -58,7 +58,7 @@ export const rules: Rule[] = [
   ]),
   rule('a new primary tells of the messages in its log', 'a message that it had yet to send', SILENT, [
     BUS,
-    '!isSharded && !this.isOurs(0)',
+    '!isSharded && !this.cluster.topology.staysInOurShard(0)',
     'false',
   ]),
   rule('only a leader tells of messages on the bus', 'before a subscription does not count', CLOSED, [

@@ -129,7 +129,7 @@ test.each([
   const news = encode({
     type: 'publish',
     header: header(clusterOf(b).state),
-    isDirect: false,
+    purpose: 'plain',
     isKept: false,
     channel,
     message,

@@ -3,7 +3,13 @@ import { expect, test } from 'vitest'
 import '../../support/property-seed.ts'
 import { decode, MalformedPacket } from '../../../server/cluster/bus/decode.ts'
 import { encode } from '../../../server/cluster/bus/encode.ts'
-import { type Header, type Heartbeat, type Packet, slotsIn } from '../../../server/cluster/bus/packet.ts'
+import {
+  type Header,
+  type Heartbeat,
+  type Packet,
+  PURPOSES,
+  slotsIn,
+} from '../../../server/cluster/bus/packet.ts'
 import { PacketReader } from '../../../server/cluster/bus/packet-reader.ts'
 
 const id = fc.stringMatching(/^[0-9a-f]{40}$/)
@@ -50,7 +56,7 @@ const packet: fc.Arbitrary<Packet> = fc.oneof(
   fc.record({
     type: fc.constantFrom('publish', 'publishshard'),
     header: fc.option(header, { freq: 2 }),
-    isDirect: fc.boolean(),
+    purpose: fc.constantFrom(...PURPOSES),
     isKept: fc.boolean(),
     channel: bytes,
     message: bytes,

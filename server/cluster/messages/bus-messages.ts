@@ -13,17 +13,11 @@ import type { Server } from '../../engine/server.ts'
 import type { Publication } from '../bus/packet.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Crossing, type GossipNode, NEVER } from '../core/state.ts'
+import type { SlotStats } from '../routing/slot-stats.ts'
+import { CommitQueue } from './commit-queue.ts'
 import { watchLinks } from './lost-messages.ts'
-import type { SlotStats } from './slot-stats.ts'
 
 type Outgoing = Omit<Publication, 'header'>
-
-interface Uncommitted {
-  readonly publication: Outgoing
-  readonly historyId: string
-  /** Infinite until its transaction has ended. */
-  offset: number
-}
 
 export class BusMessages implements ClusterMessages {
   /** For each slot, when one of its messages last crossed, or it left this shard; monotonic µs. */
@@ -34,7 +28,7 @@ export class BusMessages implements ClusterMessages {
   private inheritedUs = NEVER
   private ledIn = ''
   private readonly ours = new Uint8Array(SLOT_COUNT)
-  private readonly uncommitted: Uncommitted[] = []
+  private readonly uncommitted: CommitQueue
   private readonly hasLinkChanged: () => boolean
   private readonly engine: Engine
   private readonly server: Server
@@ -46,9 +40,9 @@ export class BusMessages implements ClusterMessages {
     this.server = engine.server
     this.cluster = cluster
     this.stats = stats
+    this.uncommitted = new CommitQueue(engine)
     this.hasLinkChanged = watchLinks(cluster)
     cluster.topology.onChange.push(() => this.noteLeftSlots())
-    engine.propagation.onGrown.push(() => this.sendCommitted())
   }
 
   private get nowUs(): number {
@@ -69,40 +63,21 @@ export class BusMessages implements ClusterMessages {
     // Without an owner of slot 0, or from a script at another shard, it reaches subscribers only by the bus.
     const isDirect = routed === 'alone' ? home !== null : routed === 'nested' && isHome
     const type = isSharded ? 'publishshard' : 'publish'
-    const publication: Outgoing = { type, isDirect, isKept: isNumbered && isHome, channel, message }
-    if (!publication.isKept) this.noteCrossing(publication, true)
-    // A proxy repeats what a failover has undone, and the bus cannot take a message back.
-    if (routed === null || (!waits && this.uncommitted.length === 0)) return this.cluster.publish(publication)
-    this.uncommitted.push({
-      publication: { ...publication, channel: copy(channel), message: copy(message) },
-      historyId: this.historyId,
-      offset: Number.POSITIVE_INFINITY,
-    })
-    this.engine.propagation.wake()
-  }
-
-  /** A message whose primary has changed meanwhile is dropped: it may have been repeated. */
-  private sendCommitted(): void {
-    const { server, uncommitted } = this
-    if (uncommitted.length === 0) return
-    const { commit } = server.confirmation
-    const { end, openAt } = server.replicationLog
-    if (server.busy === null && openAt < 0)
-      for (let i = uncommitted.length - 1; i >= 0 && uncommitted[i]!.offset > end; i--)
-        uncommitted[i]!.offset = end
-    let count = 0
-    for (const { historyId, offset, publication } of uncommitted) {
-      const isOurs = historyId === this.historyId && !server.keyspace.state.isReplica
-      if (isOurs && commit.isEnforced && offset > commit.offset) break
-      if (isOurs) this.cluster.publish(publication)
-      count++
+    const publication: Outgoing = {
+      type,
+      purpose: isDirect ? 'direct' : 'plain',
+      isKept: isNumbered && isHome,
+      channel,
+      message,
     }
-    uncommitted.splice(0, count)
-    if (uncommitted.length > 0) commit.watch()
+    if (!publication.isKept) this.noteCrossing(publication, true)
+    if (routed === null || (!waits && this.uncommitted.isEmpty)) return this.cluster.publish(publication)
+    const later = { ...publication, channel: copy(channel), message: copy(message) }
+    this.uncommitted.add(() => this.cluster.publish(later))
   }
 
   applied(isSharded: boolean): void {
-    if (!isSharded && !this.isOurs(0)) this.crossedUs = this.nowUs
+    if (!isSharded && !this.cluster.topology.staysInOurShard(0)) this.crossedUs = this.nowUs
   }
 
   crossing(): Crossing {
@@ -118,12 +93,6 @@ export class BusMessages implements ClusterMessages {
     this.ledIn = ledIn
   }
 
-  /** Also while a failover has given the slot to a node that we do not follow yet. */
-  private isOurs(slot: number): boolean {
-    const { topology } = this.cluster
-    return topology.isOfOurShard(slot) || topology.owner(slot)?.shardId === topology.myself.shardId
-  }
-
   // Receiving -----------------------------------------------------------------------------------------------
 
   /** Notes a message from the bus, and returns what it is to the subscribers of proxies. */
@@ -133,7 +102,7 @@ export class BusMessages implements ClusterMessages {
     if (!publication.isKept || !isOfOurShard) this.noteCrossing(publication, isOfOurShard)
     // Without a sync set, a promoted replica may lack it.
     else if (hasSyncSet || !state.myself.isPrimary) return 'kept'
-    return publication.isDirect ? 'stray' : 'plain'
+    return publication.purpose === 'direct' ? 'stray' : 'plain'
   }
 
   private noteCrossing({ channel, type }: Outgoing, isOfOurShard: boolean): void {
@@ -149,7 +118,7 @@ export class BusMessages implements ClusterMessages {
     const { nowUs, ours } = this
     for (let slot = 0; slot < SLOT_COUNT; slot++) {
       if (topology.owner(slot) === null) continue
-      const isOurs = this.isOurs(slot)
+      const isOurs = topology.staysInOurShard(slot)
       if (ours[slot] === 1 && !isOurs) this.doubtedUs[slot] = nowUs
       ours[slot] = Number(isOurs)
     }
@@ -163,7 +132,7 @@ export class BusMessages implements ClusterMessages {
 
   cron(): void {
     const { state } = this.cluster
-    this.sendCommitted()
+    this.uncommitted.release()
     // Redis, Valkey and release 0.6.0 would not say that a message has crossed.
     if (state.voters().some(({ claim }) => claim !== null && claim.wallMs === undefined))
       this.doubtedUs[0] = this.nowUs
