@@ -75,6 +75,7 @@ export class Notices {
   /** While the proxy stops: when the connection is drained if it has not got MOVING, and if it has. */
   private drainAt: readonly [untold: number, told: number] | null = null
   private isTold = false
+  private moveId = 0
 
   constructor(guest: Notified, client: Transport) {
     this.guest = guest
@@ -109,9 +110,13 @@ export class Notices {
     if (this.isTold && !this.isPooled && !this.isReplaceable) this.client.destroy()
   }
 
-  /** The proxy stops within `drainMs`. Returns false if the client must be drained at once. */
-  postponeDrain(now: number, drainMs: number): boolean {
+  /**
+   * The proxy stops within `drainMs`. Returns false if the client must be drained at once.
+   * @param moveId differs between proxies, because a pool ignores a MOVING with a number that it has just had
+   */
+  postponeDrain(now: number, drainMs: number, moveId: number): boolean {
     if (!this.isReplaceable || drainMs < MOVING_MS + LAST_MS) return false
+    this.moveId = moveId
     this.drainAt = [now + MOVING_MS, now + drainMs - LAST_MS]
     this.offerMove()
     return true
@@ -123,7 +128,7 @@ export class Notices {
     if (this.drainAt === null || this.isTold || !guest.mayPush || !this.isReplaceable) return
     if (this.isPooled && !guest.awaitsReply) return
     this.isTold = true
-    this.send(`>4\r\n+MOVING\r\n:${++this.sequence}\r\n:${MOVING_MS / 1000}\r\n_\r\n`)
+    this.send(`>4\r\n+MOVING\r\n:${this.moveId}\r\n:${MOVING_MS / 1000}\r\n_\r\n`)
   }
 
   private get areWanted(): boolean {

@@ -104,8 +104,9 @@ export class ProxyNode implements Host {
     this.ports.log.notice(`Draining ${backend.sessions.size} connections`)
     const drainMs = this.store.number('drain-timeout')
     this.ports.timers.after(drainMs, () => this.ports.exit(0))
+    const wallMs = Math.floor(this.ports.clock.wallUs() / 1000)
     for (const session of backend.sessions)
-      if (!session.notices.postponeDrain(this.now(), drainMs)) session.drain()
+      if (!session.notices.postponeDrain(this.now(), drainMs, wallMs)) session.drain()
   }
 
   /** Writes that follow each other wake a sleeping peer once; between reads, each would. */

@@ -1,8 +1,8 @@
 """redis-py with a timeout of one second and no retries. Counts in three threads until stdin ends."""
+import os
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import redis
 
@@ -26,13 +26,17 @@ def watch(key):
         time.sleep(0.01)
 
 
+def fail(args):
+    threading.__excepthook__(args)
+    os._exit(1)
+
+
+threading.excepthook = fail
 # While there is no primary, a new connection could not ask for notifications.
 for connection in [client.connection_pool.get_connection() for _ in range(3)]:
     client.connection_pool.release(connection)
-with ThreadPoolExecutor() as pool:
-    workers = [pool.submit(count, "py:1"), pool.submit(count, "py:2"), pool.submit(watch, "py:3")]
-    print("ready", flush=True)
-    sys.stdin.read()
-    is_over.set()
-    for worker in workers:
-        worker.result()
+for number, work in enumerate([count, count, watch], 1):
+    threading.Thread(target=work, args=[f"py:{number}"]).start()
+print("ready", flush=True)
+sys.stdin.read()
+is_over.set()

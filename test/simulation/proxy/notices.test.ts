@@ -99,6 +99,27 @@ describe.each([
     expect(idle.hear(0)).toBe('closed')
   })
 
+  test('the MOVING of each stop has its own number, which is the same for all connections', () => {
+    const { proxy, world } = scene()
+    const stop = (): string[] => {
+      const clients = [0, 1].map(() => new VirtualClient(world, proxy.host))
+      for (const client of clients) {
+        client.keepsBytes = true
+        client.sendAtOnce(['HELLO 3', `${ON} none`])
+      }
+      world.run(2000)
+      proxy.node.drain()
+      world.run(50)
+      return clients.map(({ received }) => /MOVING\r\n:(\d+)/.exec(received)![1])
+    }
+    const first = stop()
+    proxy.kill()
+    proxy.boot()
+    const second = stop()
+    expect([first[1], second[1]]).toEqual([first[0], second[0]])
+    expect(Number(second[0])).toBeGreaterThan(Number(first[0]))
+  })
+
   test('WATCH fails after MOVING if the library might exchange the connection before EXEC', () => {
     const { connect, proxy } = scene()
     const { hear } = connect(`${ON} none`)
