@@ -5,13 +5,16 @@
 import { upperCase } from '../../shared/bytes/ascii.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
-import { PREFIXES } from '../log/control-records.ts'
+import { Args } from '../../shared/resp/args.ts'
+import { findWords, PREFIXES } from '../log/control-records.ts'
 
 const ARRAY = 42
 const CR = 13
 const ZERO = 48
 /** How the record of a cluster's message begins, up to the length of its argument. */
 const PING = '*2\r\n$4\r\nPING\r\n'
+/** How an entry of an outbox begins (server/cluster/messages/outbox.ts). Its last word has the message. */
+const OUTBOX = `${PREFIXES.metadata}3:SET6:outbox`
 
 /** The names that PUBLISH and SPUBLISH have in the log. */
 export function publishingNames(store: ConfigStore): string[] {
@@ -42,9 +45,16 @@ export function blankMessages(log: Uint8Array, names: readonly string[]): void {
       if (isMessage) log.fill(0, at, at + length)
       else if (word === 1 && words === 2 && has(at, PREFIXES.message) && has(start, PING))
         log.fill(0, at + PREFIXES.message.length, at + length)
+      else if (word === 1 && words === 2 && has(at, OUTBOX) && has(start, PING))
+        blankLastWord(log.subarray(at + PREFIXES.metadata.length, at + length))
       else if (word === 0 && words === 3 && lengths.includes(length))
         isMessage = names.includes(upperCase(latin1(log, at, length)))
       at += length + 2
     }
   }
+}
+
+function blankLastWord(body: Uint8Array): void {
+  const words = new Args()
+  if (findWords(body, 0, body.length, words)) body.fill(0, words.off[words.argc - 1])
 }

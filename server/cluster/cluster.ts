@@ -110,6 +110,14 @@ export class Cluster {
     this.perform(this.state.actions.splice(0))
   }
 
+  /** Sends a packet of an outbox or an inbox to one node, which may be this one. */
+  relay(to: GossipNode, purpose: 'batch' | 'receipt', channel: Uint8Array, message: Uint8Array): void {
+    const packet: Publication = { type: 'publish', header: null, purpose, isKept: false, channel, message }
+    if (to === this.state.myself) return this.world.timers.soon(() => this.world.deliver(packet, to))
+    publish(this.state, packet, to)
+    this.perform(this.state.actions.splice(0))
+  }
+
   /** The only way to change the core from outside. Returns an error, or null. */
   request(...request: Request): string | null {
     return this.handle({ kind: 'request', request })

@@ -1,6 +1,6 @@
 /** What the engine needs of the parts that are built on it. `createNode` passes them to the `Server`. */
 
-import type { Client } from '../../shared/client/client.ts'
+import type { Client, MessageKind } from '../../shared/client/client.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Pieces } from '../rdb/search/graph-field.ts'
 
@@ -46,8 +46,8 @@ export interface Published {
   readonly message: Uint8Array
   /** Whether a proxy has chosen this node for it `alone`, or for a script or transaction around it. */
   readonly routed: 'alone' | 'nested' | null
-  /** Whether it has a number in the log, and whether its publisher's reply waits for a quorum. */
-  readonly isNumbered: boolean
+  readonly kind: MessageKind
+  /** Whether its publisher's reply waits for a quorum. */
   readonly waits: boolean
 }
 
@@ -55,6 +55,8 @@ export interface Published {
 export interface ClusterMessages {
   /** For each slot, the last time at which the log of this shard may have lacked a message; monotonic µs. */
   readonly doubtedUs: Float64Array
+  /** Takes a message of a script or transaction for the subscribers at another shard, if it can. */
+  relay(channel: Uint8Array, message: Uint8Array): boolean
   send(published: Published): void
   /** The log of the primary, or a file, has had a message. */
   applied(isSharded: boolean): void

@@ -13,6 +13,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import { IdleHellos } from '../log/idle-hellos.ts'
 import { wrapMessage } from '../log/optional-commands.ts'
+import type { Published } from './above.ts'
 import type { Gates } from './admission/gates.ts'
 import { logsMessages, mayBeReplaced } from './admission/quiet-log.ts'
 import type { ServerContext } from './context.ts'
@@ -110,10 +111,18 @@ export class ServerHost implements CommandHost {
 
   keepMessage(args: Args, isSharded: boolean): MessageKind {
     const { clusterMessages, keyspace } = this.server
+    const isOwn = clusterMessages !== null && !keyspace.state.applying
+    const mayRelay = isOwn && !isSharded && this.routing === 'nested' && !isHelloChannel(args, 1)
+    if (mayRelay && clusterMessages.relay(args.view(1), args.view(2))) return 'relayed'
     const isNumbered = this.number(args, isSharded)
     if (clusterMessages === null || !keyspace.state.applying) return isNumbered ? 'numbered' : 'plain'
     clusterMessages.applied(isSharded)
     return 'copy'
+  }
+
+  private get routing(): Published['routed'] {
+    const { client, inTransaction } = this.engine.ctx
+    return !client.link?.isRouted ? null : inTransaction ? 'nested' : 'alone'
   }
 
   /** Returns whether the message has got a number. */
@@ -140,20 +149,12 @@ export class ServerHost implements CommandHost {
     const { clusterMessages, confirmation } = this.server
     if (kind === 'copy' || (!isSharded && isHelloChannel(args, 1) && this.omitsHello())) return
     if (clusterMessages === null) return this.logUnchanged(args, true)
-    const { client, inTransaction } = this.engine.ctx
-    const routed = !client.link?.isRouted ? null : inTransaction ? 'nested' : 'alone'
-    const isNumbered = kind === 'numbered'
+    const routed = this.routing
     // In a cluster only proxies need it there: to replay it, or to learn whether it has run.
-    if (isNumbered || routed !== null) this.logUnchanged(wrapMessage(args), true)
-    const waits = confirmation.commit.rule?.applies(client) === true
-    clusterMessages.send({
-      isSharded,
-      channel: args.view(1),
-      message: args.view(2),
-      routed,
-      isNumbered,
-      waits,
-    })
+    if (kind === 'numbered' || (kind === 'plain' && routed !== null))
+      this.logUnchanged(wrapMessage(args), true)
+    const waits = confirmation.commit.rule?.applies(this.engine.ctx.client) === true
+    clusterMessages.send({ isSharded, channel: args.view(1), message: args.view(2), routed, kind, waits })
   }
 
   private omitsHello(): boolean {

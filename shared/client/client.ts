@@ -106,10 +106,20 @@ export type Queued = { entry: CommandEntry; args: Args }
  *
  * In a cluster:
  * - `copy`: from the primary's log; all but the subscribers of proxies get it by the bus
+ * - `unnumbered copy`: the same, from another shard's outbox, at a primary that does not number messages
+ * - `relayed`: from the bus; the subscribers of proxies get it through an outbox, if their proxy takes notes
  * - `kept`: from the bus; the subscribers of proxies get it from the log
  * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
  */
-export type MessageKind = 'plain' | 'numbered' | 'notification' | 'copy' | 'kept' | 'stray'
+export type MessageKind =
+  | 'plain'
+  | 'numbered'
+  | 'notification'
+  | 'copy'
+  | 'unnumbered copy'
+  | 'relayed'
+  | 'kept'
+  | 'stray'
 
 /** Keeps a proxy informed of where its client is in the messages (server/engine/proxied/messages). */
 export interface MessageFeed {

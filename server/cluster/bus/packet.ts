@@ -148,8 +148,11 @@ export interface Heartbeat {
 /**
  * By their numbers on the wire.
  * - `direct`: a proxy's client has sent it to the node at which the proxies' subscribers should be.
+ * - `relayed`: the proxies' subscribers get it through an outbox (`messages/outbox.ts`).
+ * - `batch`: no message, but entries of an outbox. The channel is the sender's wall clock.
+ * - `receipt`: the answer to a batch. The channel is the name of its last entry.
  */
-export const PURPOSES = ['plain', 'direct'] as const
+export const PURPOSES = ['plain', 'direct', 'relayed', 'batch', 'receipt'] as const
 
 export interface Publication {
   readonly type: 'publish' | 'publishshard'

@@ -185,12 +185,17 @@ function can({ claim }: GossipNode, capability: number): boolean {
   return claim !== null && (claim.flags & capability) !== 0
 }
 
-/** Sends a message of pub/sub to all nodes, or one of a shard channel to those of our shard. */
-export function publish(state: ClusterState, publication: Omit<Publication, 'header'>): void {
+/** Sends a message of pub/sub to one node or to all. That of a shard channel goes to those of our shard. */
+export function publish(
+  state: ClusterState,
+  publication: Omit<Publication, 'header'>,
+  to?: GossipNode,
+): void {
   const shard = state.myself.primary ?? state.myself
+  const all = publication.type === 'publish' ? state.members.values() : [shard, ...shard.replicas]
   const light: Publication = { ...publication, header: null }
   let full: Publication | null = null
-  for (const node of publication.type === 'publish' ? state.members.values() : [shard, ...shard.replicas]) {
+  for (const node of to === undefined ? all : [to]) {
     const link = node.outbound
     if (link === null || !link.isOpen || node.has(NodeFlag.handshake)) continue
     const isLight = node.pongReceived - link.createdAt > INTRODUCED_MS && can(node, Capability.lightPublish)

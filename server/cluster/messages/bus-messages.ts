@@ -1,8 +1,9 @@
 /**
  * Pub/sub on the bus. A message that is published at the primary of its slot (slot 0 for a plain channel) is
- * *kept*: it is in that shard's log, from which the subscribers of proxies get it. Any other message
- * *crosses*: it reaches them only by the bus, without acknowledgement. So a subscriber survives a failure
- * only if no message of its slots has crossed since it subscribed. Clients of other nodes get all by the bus.
+ * *kept*: it is in that shard's log, from which the subscribers of proxies get it. That of a proxy's script or
+ * transaction at another shard is *relayed* into that log (`outbox.ts`). Any other message *crosses*: it
+ * reaches them only by the bus, without acknowledgement. So a subscriber survives a failure only if no message
+ * of its slots has crossed since it subscribed. Clients of other nodes get all by the bus.
  */
 import { SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { copyOf, latin1 } from '../../../shared/bytes/text.ts'
@@ -15,7 +16,9 @@ import type { Cluster } from '../cluster.ts'
 import { type Crossing, type GossipNode, NEVER } from '../core/state.ts'
 import type { SlotStats } from '../routing/slot-stats.ts'
 import { CommitQueue } from './commit-queue.ts'
+import { Inbox } from './inbox.ts'
 import { watchLinks } from './lost-messages.ts'
+import { Outbox } from './outbox.ts'
 
 type Outgoing = Omit<Publication, 'header'>
 
@@ -28,6 +31,8 @@ export class BusMessages implements ClusterMessages {
   private inheritedUs = NEVER
   private ledIn = ''
   private readonly ours = new Uint8Array(SLOT_COUNT)
+  readonly outbox: Outbox
+  readonly inbox: Inbox
   private readonly uncommitted: CommitQueue
   private readonly hasLinkChanged: () => boolean
   private readonly engine: Engine
@@ -40,6 +45,8 @@ export class BusMessages implements ClusterMessages {
     this.server = engine.server
     this.cluster = cluster
     this.stats = stats
+    this.outbox = new Outbox(engine, cluster)
+    this.inbox = new Inbox(engine, cluster, () => this.missed(0))
     this.uncommitted = new CommitQueue(engine)
     this.hasLinkChanged = watchLinks(cluster)
     cluster.topology.onChange.push(() => this.noteLeftSlots())
@@ -55,7 +62,11 @@ export class BusMessages implements ClusterMessages {
 
   // Sending -------------------------------------------------------------------------------------------------
 
-  send({ channel, isNumbered, isSharded, message, routed, waits }: Published): void {
+  relay(channel: Uint8Array, message: Uint8Array): boolean {
+    return this.outbox.add(channel, message)
+  }
+
+  send({ channel, kind, isSharded, message, routed, waits }: Published): void {
     const { topology } = this.cluster
     if (isSharded) this.stats.published(channel, message)
     const home = isSharded ? topology.myself : topology.owner(0)
@@ -63,14 +74,9 @@ export class BusMessages implements ClusterMessages {
     // Without an owner of slot 0, or from a script at another shard, it reaches subscribers only by the bus.
     const isDirect = routed === 'alone' ? home !== null : routed === 'nested' && isHome
     const type = isSharded ? 'publishshard' : 'publish'
-    const publication: Outgoing = {
-      type,
-      purpose: isDirect ? 'direct' : 'plain',
-      isKept: isNumbered && isHome,
-      channel,
-      message,
-    }
-    if (!publication.isKept) this.noteCrossing(publication, true)
+    const purpose = kind === 'relayed' ? kind : isDirect ? 'direct' : 'plain'
+    const publication: Outgoing = { type, purpose, isKept: kind === 'numbered' && isHome, channel, message }
+    if (!publication.isKept && kind !== 'relayed') this.noteCrossing(publication, true)
     if (routed === null || (!waits && this.uncommitted.isEmpty)) return this.cluster.publish(publication)
     const later = { ...publication, channel: copy(channel), message: copy(message) }
     this.uncommitted.add(() => this.cluster.publish(later))
@@ -97,6 +103,7 @@ export class BusMessages implements ClusterMessages {
 
   /** Notes a message from the bus, and returns what it is to the subscribers of proxies. */
   hear(publication: Publication, sender: GossipNode): MessageKind {
+    if (publication.purpose === 'relayed') return 'relayed'
     const { hasSyncSet, state } = this.cluster
     const isOfOurShard = sender.shardId === state.myself.shardId
     if (!publication.isKept || !isOfOurShard) this.noteCrossing(publication, isOfOurShard)
@@ -133,6 +140,8 @@ export class BusMessages implements ClusterMessages {
   cron(): void {
     const { state } = this.cluster
     this.uncommitted.release()
+    this.outbox.cron()
+    this.inbox.cron()
     // Redis, Valkey and release 0.6.0 would not say that a message has crossed.
     if (state.voters().some(({ claim }) => claim !== null && claim.wallMs === undefined))
       this.doubtedUs[0] = this.nowUs

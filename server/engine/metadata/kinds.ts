@@ -14,6 +14,8 @@ export type Kind =
   | 'migration'
   | 'slots'
   | 'open-slot'
+  | 'outbox'
+  | 'inbox'
   | 'backup-slots'
   | 'backup-config'
   | 'backup-term'
@@ -42,6 +44,9 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   slots: { version: 1, isOfShard: true },
   /** server/cluster/routing/open-slots.ts */
   'open-slot': { version: 1, isOfShard: true },
+  /** These two: server/cluster/messages */
+  outbox: { version: 1, isOfShard: true },
+  inbox: { version: 1, isOfShard: true },
   /** server/backup/slot-claim.ts */
   'backup-slots': { version: 1, isOfShard: true },
   /** server/backup/own-config.ts */

@@ -287,10 +287,14 @@ export class ClusterMode implements BusPort {
   }
 
   private deliver(publication: Publication, sender: GossipNode): void {
-    const { type, channel, message } = publication
+    const { type, channel, message, purpose } = publication
+    const { inbox, outbox } = this.messages
+    if (purpose === 'receipt') return outbox.hearReceipt(channel)
     const { pubsub, busy } = this.server
     const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
     const [name, text] = [kept(channel), kept(message)]
+    if (purpose === 'batch')
+      return this.turns.outsideScript(() => inbox.hearBatch({ channel: name, message: text }, sender))
     const kind = this.messages.hear(publication, sender)
     this.turns.outsideScript(() => {
       if (type === 'publish') return void pubsub.publish(name, text, kind)

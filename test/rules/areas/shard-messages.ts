@@ -3,6 +3,8 @@ import type { Edit, Rule } from '../rules.ts'
 
 const BUS = 'server/cluster/messages/bus-messages.ts'
 const FEED = 'server/engine/proxied/messages/feed.ts'
+const INBOX = 'server/cluster/messages/inbox.ts'
+const OUTBOX = 'server/cluster/messages/outbox.ts'
 const PACKETS = 'server/cluster/core/packets.ts'
 
 const SILENT = /expected \[ '[\d ]*' \] to deeply equal \[ '[\d ]*', 'missed-messages' \]/
@@ -12,7 +14,47 @@ function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
   return { name, off, scenario: ['simulation/shard-proxy/messages.test.ts', test], fails }
 }
 
+function relayRule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: ['simulation/shard-proxy/relay.test.ts', test], fails }
+}
+
 export const rules: Rule[] = [
+  relayRule('a message at another shard is relayed', 'gets what is published meanwhile', /missed-messages/, [
+    BUS,
+    'return this.outbox.add(channel, message)',
+    'return false',
+  ]),
+  relayRule('a new leader takes over the outbox', 'what its primary had yet to send', /expected \[ '3' \]/, [
+    OUTBOX,
+    'for (const entry of inherited) this.enqueue(entry)',
+    '',
+  ]),
+  relayRule('an outbox sends only what is committed', 'only when it is repeated', /expected \[ '1 1' \]/, [
+    OUTBOX,
+    'this.uncommitted.add(',
+    ';(send => send())(',
+  ]),
+  relayRule('an inbox logs how far it has come', 'also by a successor', /expected \[ '1 1/, [
+    INBOX,
+    'this.note(series, number)',
+    '{}',
+  ]),
+  relayRule('a receipt waits for the commit', 'has got no receipt', /expected \[ '' \]/, [
+    INBOX,
+    'this.receipts.add(',
+    ';(send => send())(',
+  ]),
+  relayRule('a message for a former shard of slot 0 is a gap', 'the subscribers at the new one', SILENT, [
+    INBOX,
+    'value.text(0) !== this.cluster.topology.myself.shardId',
+    'false',
+  ]),
+  rule(
+    'a subscription that has waited minds the bus',
+    'a message has crossed meanwhile',
+    /expected \[ 'news' \]/,
+    [FEED, 'waited !== undefined &&', 'false &&'],
+  ),
   {
     name: 'a subscriber of a shard channel stays when its primary follows a successor that has no slots yet',
     off: [['server/cluster/routing/routing.ts', 'else if (hasMoved)', 'else']],
@@ -23,7 +65,7 @@ export const rules: Rule[] = [
     'a message goes into the log of its shard',
     'after SUBSCRIBE news, a failover of its shard loses and repeats no message',
     /to deeply equal \[ '1 2 3', ':1' \]/,
-    ['server/engine/host.ts', 'isNumbered || routed !== null', 'false'],
+    ['server/engine/host.ts', "kind === 'numbered' || (kind === 'plain' && routed !== null)", 'false'],
   ),
   rule('the bus gets a message when it is committed', 'only when it is repeated', /expected \[ '1 1' \]/, [
     BUS,
@@ -32,7 +74,7 @@ export const rules: Rule[] = [
   ]),
   rule('a copy from the log is only for proxies', 'and not again from the log', /expected \[ '1 1' \]/, [
     'shared/pubsub/pubsub.ts',
-    "link === null ? kind === 'copy'",
+    'link === null ? isCopy(kind)',
     'link === null ? false',
   ]),
   rule(

@@ -20,7 +20,6 @@ export const EXCUSES = {
   'two deaths': 'A request that was in flight when two servers ended gets an error.',
   'ended proxy': 'A proxy that ends takes its connections with it.',
   'moved channel': 'A subscriber is closed when the slot of its channel moves.',
-  'message across the bus': 'With shards, a failure closes it if a message has been published',
   'closed without a quorum':
     'Without quorum writes, an accident closes those that may have lost writes or messages.',
   'primary without users': 'gets them back from the replicas that have kept running',

@@ -2,54 +2,14 @@
 import { expect, test, vi } from 'vitest'
 import { Outcomes } from '../../../proxy/core/outcomes.ts'
 import { idOf } from '../cluster/shards.ts'
-import { VirtualClient } from '../world/client.ts'
-import type { Machine } from '../world/machine.ts'
-import { A, B, C, HOME, start, stringsOf } from './start.ts'
+import { A, B, C, HOME, start } from './start.ts'
+import { delay, fail, heard, outcome, SCRIPT, type Setting, subscribeAt } from './subscribers.ts'
 
-type Setting = ReturnType<typeof start>
-
-/** It runs at the third shard, so its message crosses the bus. */
-const SCRIPT = `EVAL return(redis.call('PUBLISH','news',ARGV[1])) 1 ${C}`
-
-function heard({ replies }: VirtualClient): string {
-  return replies.map(reply => stringsOf(reply).at(-1)).join(' ')
-}
-
-/** What the subscriber has heard in the end, and why connections were closed. */
-function outcome({ reasons, world }: Setting, subscriber: VirtualClient): string[] {
-  world.run(3000)
-  return [heard(subscriber), ...reasons()]
-}
-
-/** A subscriber that is connected to a node, as that of a cluster client is. */
-function subscribeAt({ world }: Setting, { host }: Machine, line = 'SUBSCRIBE news'): VirtualClient {
-  const client = new VirtualClient(world, host)
-  client.ask(line)
-  return client
-}
-
-/** Takes the server down, and waits until its shard serves the proxy again. */
-function fail({ connect, scene, world }: Setting, key: string): void {
-  const primary = scene.owner(key)!
-  const client = connect(`GET ${key}`)
-  primary.losePower()
-  client.send(`GET ${key}`)
-  world.runUntil(() => client.replies.length > 0)
-}
-
-/** Keeps back the packets that `isHeld` chooses, until the function that this returns is called. */
-function delay({ world: { network } }: Setting, isHeld: (from: string, to: string) => boolean): () => void {
-  const { carry } = network
-  const delayed: (() => void)[] = []
-  network.carry = (from, to, arrive, wanted) => {
-    const send = () => carry.call(network, from, to, arrive, wanted)
-    if (isHeld(from, to)) delayed.push(send)
-    else send()
-  }
-  return () => {
-    network.carry = carry
-    for (const send of delayed) send()
-  }
+/** The messages of scripts cross the bus, as they do when the outbox is full. */
+function startWithoutOutbox(): Setting {
+  const it = start()
+  for (const { node } of it.scene.servers) node.server.clusterMessages!.relay = () => false
+  return it
 }
 
 test.each([
@@ -86,24 +46,6 @@ test('a handover does not close the subscriber of a shard channel', () => {
   scene.elect(scene.nodesOf(1).find(each => each !== scene.owner(B))!, '')
   publisher.ask(`SPUBLISH ${B} 2`)
   expect(outcome(it, subscriber)).toEqual(['1 2'])
-})
-
-test('a transaction in another database reaches the subscribers once, also if its shard fails over', () => {
-  const it = start()
-  const { all, connect, proxy, scene, world } = it
-  // Database 1 has the slot of this key.
-  const primary = scene.owner('1')!
-  expect(primary).not.toBe(scene.owner(HOME))
-  const [subscriber, worker] = [connect('SELECT 1', 'SUBSCRIBE result'), connect('SELECT 1')]
-  const store = (n: number): string[] => ['MULTI', `SETEX result 60 ${n}`, `PUBLISH result ${n}`, 'EXEC']
-  expect(all(worker, ...store(1)).at(-1)).toBe('*2\r\n+OK\r\n:0')
-  expect(outcome(it, subscriber)).toEqual(['1'])
-  world.network.cut(primary.host, proxy.host)
-  worker.sendAtOnce(store(2))
-  world.run(30)
-  primary.losePower()
-  world.runUntil(() => worker.replies.length === 4)
-  expect(outcome(it, subscriber)).toEqual(['1 2', 'missed-messages'])
 })
 
 test.each([
@@ -194,7 +136,7 @@ test('the log has a message in a form that other replicas pass over', () => {
 })
 
 test('a message that crosses the bus closes no subscriber until something fails', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   const subscriber = it.connect('SUBSCRIBE news')
   fail(it, C)
   it.world.run(3000)
@@ -203,7 +145,7 @@ test('a message that crosses the bus closes no subscriber until something fails'
 })
 
 test('a message that has crossed before a subscription does not count', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   it.connect(`${SCRIPT} 1`)
   it.world.run(100)
   const subscriber = it.connect('SUBSCRIBE news')
@@ -215,7 +157,7 @@ test('a message that has crossed before a subscription does not count', () => {
 })
 
 test('a subscriber is closed when a shard whose messages it has had is gone', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   const subscriber = it.connect('SUBSCRIBE news')
   it.connect(`${SCRIPT} 1`)
   it.world.run(100)
@@ -224,7 +166,7 @@ test('a subscriber is closed when a shard whose messages it has had is gone', ()
 })
 
 test('a subscriber is closed when a primary has failed with a message that it had yet to send', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   const { connect, scene, world } = it
   const primary = scene.owner(C)!
   const [subscriber, publisher] = [connect('SUBSCRIBE news'), connect(`GET ${C}`)]
@@ -237,7 +179,7 @@ test('a subscriber is closed when a primary has failed with a message that it ha
 })
 
 test('a subscriber that came while another primary was cut off is closed when that is back', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   const { connect, scene, world } = it
   scene.cut([scene.owner(A)!], [scene.owner(C)!])
   world.run(3000)
@@ -250,7 +192,7 @@ test('a subscriber that came while another primary was cut off is closed when th
 })
 
 test('a subscriber is closed when a message has crossed while it had no primary', () => {
-  const it = start()
+  const it = startWithoutOutbox()
   const { connect, proxy, scene, world } = it
   const [home, subscriber, publisher] = [scene.owner(A)!, connect('SUBSCRIBE news'), connect(`GET ${C}`)]
   world.run(200)
@@ -262,6 +204,19 @@ test('a subscriber is closed when a message has crossed while it had no primary'
   world.run(5000)
   release()
   expect(outcome(it, subscriber)).toEqual(['', 'missed-messages'])
+})
+
+test('a subscription that waits for a failover is closed when a message has crossed meanwhile', () => {
+  const it = startWithoutOutbox()
+  const { connect, scene, world } = it
+  const [late, publisher] = [connect(`GET ${A}`), connect(`GET ${C}`)]
+  world.run(200)
+  scene.owner(A)!.losePower()
+  late.send('SUBSCRIBE news')
+  world.run(5)
+  publisher.ask(`${SCRIPT} 1`)
+  world.runUntil(() => late.isClosed || late.replies.length > 0)
+  expect(outcome(it, late)).toEqual(['', 'missed-messages'])
 })
 
 test('a subscriber stays while other slots move, but not if that of its shard channel does', () => {

@@ -1,6 +1,6 @@
 /*
  * A subscriber before shards. Like that of the mode `proxy`, it must stay open and get each message once. Only
- * two things excuse a close: the slot of its shard channel has moved, or messages cross the bus.
+ * one thing excuses a close: the slot of its shard channel has moved.
  */
 import type { Excuse } from '../checkers/excuses.ts'
 import { clusterOf, type Shards, slotOf } from '../cluster/shards.ts'
@@ -12,6 +12,7 @@ import { HOME } from './start.ts'
 export interface Habits {
   /** Those of the slots that move. */
   readonly tags: readonly string[]
+  /** Whether scripts and transactions may publish at another shard than that of slot 0. */
   readonly crosses: boolean
   /** Whether some may subscribe at all shards, which a new shard would end. */
   readonly hasMirrors: boolean
@@ -68,10 +69,7 @@ export class RoutedSubscriber extends Subscriber {
   }
 
   get excuse(): Excuse | false {
-    const { crosses, moves } = this.habits
-    return crosses
-      ? 'message across the bus'
-      : moves.hasMoved(this.channelTag, this.createdAt) && 'moved channel'
+    return this.habits.moves.hasMoved(this.channelTag, this.createdAt) && 'moved channel'
   }
 }
 

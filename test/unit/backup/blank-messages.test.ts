@@ -19,3 +19,11 @@ test('the record of a message is overwritten, but no key or value that looks lik
   blankMessages(log, ['PUBLISH', 'SPUBLISH'])
   expect(log).toEqual(logOf('\0'.repeat(BODY.length)))
 })
+
+test('an entry of an outbox keeps its name, and loses its message', () => {
+  const logOf = (value: string): Buffer =>
+    Buffer.from(encodeRequest(['PING', `holdfast-metadata 3:SET6:outbox4:ab 11:1${value.length}:${value}`]))
+  const log = logOf(BODY)
+  blankMessages(log, ['PUBLISH', 'SPUBLISH'])
+  expect(log).toEqual(logOf('\0'.repeat(BODY.length)))
+})

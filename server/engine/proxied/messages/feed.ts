@@ -26,6 +26,7 @@ const { noscript } = flagBit
 const ASIDE = latin1Bytes(`${NOTES.aside}\r\n`)
 const CHANGES = /subscribe$|^reset$/
 const NOT_KEPT = 'the primary does not have all messages since then'
+const CROSSED = 'messages have been published outside the log of its shard'
 const NOT_NOTIFIED = 'keyspace notifications are not kept'
 /** The time of a message may be early by so much (`TurnTime`). */
 const CLOCK_LAG_US = 1000
@@ -80,6 +81,9 @@ export class Feed implements MessageFeed, Follower {
     this.generation = server.messageLog.generation
     this.replay = replay
     links.feeds.behind.add(this)
+    const waited = wish.late.find(({ words }) => words[0] !== 'SSUBSCRIBE')
+    const doubtedUs = server.clusterMessages?.doubtedUs[0] ?? Number.NEGATIVE_INFINITY
+    if (waited !== undefined && doubtedUs >= this.askedUs - 1000 * waited.ageMs) this.break(CROSSED)
     if (wish.mark === '') {
       if (!replay.beginByTime(this.isConfirmed)) this.break(NOT_KEPT)
       return true
@@ -140,7 +144,7 @@ export class Feed implements MessageFeed, Follower {
 
   admits(kind: MessageKind): boolean {
     if (kind === 'stray') this.break('a message was published at another node, and would come out of order')
-    if (this.phase === 'broken' || kind === 'kept') return false
+    if (this.phase === 'broken' || kind === 'kept' || kind === 'relayed') return false
     // Without a number it is not kept, and comes by the bus.
     if (kind === 'copy' && this.server.messageLog.last === 0) return false
     if (kind !== 'numbered' && kind !== 'copy') this.tell(ASIDE)
@@ -179,8 +183,7 @@ export class Feed implements MessageFeed, Follower {
     const { client, server, sinceUs } = this
     const doubtedUs = server.clusterMessages?.doubtedUs
     if (doubtedUs === undefined || client.link!.isMirror) return
-    if (slotsOf(client).some(slot => doubtedUs[slot]! >= sinceUs))
-      this.break('messages have been published outside the log of its shard')
+    if (slotsOf(client).some(slot => doubtedUs[slot]! >= sinceUs)) this.break(CROSSED)
   }
 
   break(why: string): void {
