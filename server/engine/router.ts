@@ -16,6 +16,8 @@ export interface Router {
   route(client: Client, entry: CommandEntry, args: Args, flags: number): string | null
   /** The first slot from this one on that is not ours and at rest; 16,384 if there is none. */
   endOfRun(slot: number): number
+  /** Runs a read of all keys. For a proxy it leaves out those of other shards' slots. */
+  readOwnSlots<T>(client: Client, read: () => T): T
   /** The error for a command that a script calls, without its code; or null. */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
 }

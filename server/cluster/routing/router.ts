@@ -145,6 +145,24 @@ export class SlotRouter implements Router {
     return owner === topology.myself ? clusterErrors.moving : this.redirect('MOVED', slot, owner, client)
   }
 
+  /** A MIGRATE that has failed leaves copies at its target, until `holdfast cluster fix` removes them. */
+  readOwnSlots<T>(client: Client, read: () => T): T {
+    if (!client.link?.isRouted) return read()
+    const { keyspace } = this.server
+    const { slots } = keyspace
+    const foreign: number[] = []
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      if (this.topology.isOfOurShard(slot) || keyspace.keysInSlot(slot) === 0) continue
+      if (!slots.hidden.has(slot)) foreign.push(slot)
+    }
+    for (const slot of foreign) slots.setHidden(slot, true)
+    try {
+      return read()
+    } finally {
+      for (const slot of foreign) slots.setHidden(slot, false)
+    }
+  }
+
   endOfRun(slot: number): number {
     const unsettled = this.topology.settled.indexOf(0, slot)
     let end = unsettled < 0 ? SLOT_COUNT : unsettled

@@ -1,5 +1,6 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import { readOwnSlots } from './keys.ts'
 
 export const dbsize = command<ServerContext>({
   name: 'DBSIZE',
@@ -13,6 +14,6 @@ export const dbsize = command<ServerContext>({
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
   run(ctx) {
-    ctx.reply.integer(ctx.db.table.shown)
+    ctx.reply.integer(readOwnSlots(ctx, () => ctx.db.table.shown))
   },
 })

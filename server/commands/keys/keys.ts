@@ -29,15 +29,21 @@ export const keys = command<ServerContext>({
     const off = args.off[1]!
     const len = args.len[1]!
     const all = globAll(buf, off, len)
-    db.table.each(ref => {
+    const visit = (ref: number): void => {
       if (!all && !keyMatches(arena, ref, buf, off, len)) return
       const expireAt = records.expiry(ref)
       if (expireAt >= 0 && hasPassed(expireAt, ctx.now) && !state.seesExpired) return
       if (!db.table.isHidden(ref)) found.add(ref)
-    })
+    }
+    readOwnSlots(ctx, () => db.table.each(visit))
     replyKeys(ctx, found)
   },
 })
+
+/** See `Router.readOwnSlots`. */
+export function readOwnSlots<T>({ client, server }: ServerContext, read: () => T): T {
+  return server.router === null ? read() : server.router.readOwnSlots(client, read)
+}
 
 /** Tests whether the client may learn the name of a record. Null for all. */
 export function visibleRecords(ctx: ServerContext): ((ref: number) => boolean) | null {

@@ -1,7 +1,7 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { hasPassed } from '../../values/has-passed.ts'
-import { visibleRecords } from './keys.ts'
+import { readOwnSlots, visibleRecords } from './keys.ts'
 
 export const randomkey = command<ServerContext>({
   name: 'RANDOMKEY',
@@ -16,7 +16,9 @@ export const randomkey = command<ServerContext>({
   tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
   run(ctx) {
     const isVisible = visibleRecords(ctx)
-    const ref = isVisible === null ? randomKey(ctx) : randomKeyAmong(ctx, isVisible)
+    const ref = readOwnSlots(ctx, () =>
+      isVisible === null ? randomKey(ctx) : randomKeyAmong(ctx, isVisible),
+    )
     const { records } = ctx.db
     if (ref === null) return ctx.reply.error(TOO_RARE)
     if (ref === 0) return ctx.reply.null()

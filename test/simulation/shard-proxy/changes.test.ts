@@ -1,6 +1,7 @@
 /* What a client of a cluster's URL sees while shards fail over and slots move. */
 import { expect, test } from 'vitest'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { VirtualClient } from '../world/client.ts'
 import { A, B, C, start, stringsOf } from './start.ts'
 
 test('writes in flight count once through a failover, and other shards serve meanwhile', () => {
@@ -199,4 +200,16 @@ test('a command that the nodes get after the start of the proxy is routed by its
   world.network.heal()
   world.run(5000)
   expect([client.ask('WIPE'), client.ask('DBSIZE')]).toEqual(['+OK', ':0'])
+})
+
+test('the copy that a failed move has left at its target is not listed or counted', () => {
+  const { all, connect, scene } = start()
+  const [source, target] = [scene.owner(A)!, scene.owner(B)!]
+  const client = connect(`SET ${A} 1`)
+  const setSlot = `CLUSTER SETSLOT ${slotOf(A)}`
+  scene.demand(target, `${setSlot} IMPORTING ${idOf(source)}`)
+  const direct = new VirtualClient(scene.world, target.host)
+  for (const line of ['ASKING', `SET ${A} copy`, `${setSlot} STABLE`]) expect(direct.ask(line)).toBe('+OK')
+  expect(all(client, 'KEYS *', 'DBSIZE')).toEqual([`*1\r\n$1\r\n${A}`, ':1'])
+  expect([...all(client, `DEL ${A}`, 'RANDOMKEY'), direct.ask('DBSIZE')]).toEqual([':1', '$-1', ':1'])
 })
