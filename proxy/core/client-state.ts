@@ -87,6 +87,11 @@ export class ClientState {
     ]
   }
 
+  /** Whether it has subscriptions other than to shard channels. */
+  get hasChannelsOrPatterns(): boolean {
+    return this.subscribed > (this.subscriptions.get('SSUBSCRIBE')?.size ?? 0)
+  }
+
   /** Takes over what its client has set at other shards, but no subscription. */
   inherit(other: ClientState, withTracking: boolean): void {
     this.isResp3 = other.isResp3

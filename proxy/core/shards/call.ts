@@ -32,6 +32,8 @@ export class Call {
   leadsTo: Call | null = null
   /** Its reply goes to the client unchanged. Otherwise it is for the proxy itself, usually for a task. */
   isForwarded = false
+  /** It changes subscriptions, so it belongs on a side leg. */
+  isSubscription = false
   isAnswered = false
   /** The parts of its reply that have arrived and have not been passed on; null if none was ever buffered. */
   pieces: Uint8Array[] | null = null

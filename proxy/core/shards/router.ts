@@ -79,7 +79,7 @@ export class Router {
     if (!this.hasWithdrawn) return true
     for (const call of output.queue) {
       if (call.withdrawn === null) continue
-      const leg = legs.legFor(call)
+      const leg = call.isSubscription ? this.subscriptions.homeLeg : legs.legFor(call)
       const { prelude } = call
       if (!legs.admits(leg, call)) return false
       if (!(prelude instanceof WholeTransaction))
@@ -109,10 +109,11 @@ export class Router {
     const { input, shards } = this.ctx
     const entry = shards.routes.find(args)
     const slot = this.slotOf(entry, args)
-    if (slot === TASK)
-      return entry?.name === 'multi' && this.mayPipeline
-        ? this.takeMulti(entry)
-        : this.takeAsTask(entry, args)
+    if (slot === TASK) {
+      if (entry?.name === 'multi' && this.mayPipeline) return this.takeMulti(entry)
+      const isPlain = this.repliesPlainly && this.subscriptions.isPlainChange(entry, args)
+      return isPlain ? this.takeSubscription(args) : this.takeAsTask(entry, args)
+    }
     const call = new Call(slot)
     const leg = this.admit(call, slot < 0 ? Kind.barrier : kindOf(entry!, args))
     if (leg === null) return false
@@ -134,6 +135,19 @@ export class Router {
       shards.host.stats.requests += whole.requests.length - 1
     }
     return leg !== null
+  }
+
+  /** It follows only its own kind. They share one leg, so a new map need not hold them back. */
+  private takeSubscription(args: Args): boolean {
+    const { input, legs, output } = this.ctx
+    const leg = this.subscriptions.homeLeg
+    if (leg.calls.length < legs.inFlight || leg.isPaused || output.queue.length >= QUEUE_MAX) return false
+    const call = new Call(0)
+    call.isForwarded = call.isSubscription = true
+    output.queue.push(call)
+    this.subscriptions.send(leg, args, call)
+    input.drop()
+    return true
   }
 
   private takeAsTask(entry: CommandEntry | null, args: Args): boolean {
@@ -170,6 +184,7 @@ export class Router {
   }
 
   private send(leg: Leg, entry: CommandEntry | null, args: Args, call: Call): void {
+    if (call.isSubscription) return this.subscriptions.send(leg, args, call)
     if (entry !== null && (entry.flags & runsScript) !== 0) this.prepareScript(leg, entry, args)
     this.ctx.legs.send(leg, args, call)
   }
@@ -198,8 +213,13 @@ export class Router {
   }
 
   private get needsTasks(): boolean {
+    return !this.repliesPlainly || this.isInSubscriberMode
+  }
+
+  /** Whether the next request is neither queued nor muted, and follows no CLIENT CACHING. */
+  private get repliesPlainly(): boolean {
     const { caching, output } = this.ctx
-    return this.transaction.isOpen || caching !== null || output.muted > 0 || this.isInSubscriberMode
+    return !this.transaction.isOpen && caching === null && output.muted === 0
   }
 
   /** Whether a transaction that begins now may take the fast path. */

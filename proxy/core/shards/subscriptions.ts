@@ -11,7 +11,7 @@ import { mayBeNotified } from '../../../shared/pubsub/notified.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import { INVALIDATIONS } from '../../../shared/tracking/messages.ts'
-import { isErrorReply, THIS_SHARD } from './call.ts'
+import { type Call, isErrorReply, THIS_SHARD } from './call.ts'
 import type { Leg } from './leg.ts'
 import { ANY_SLOT } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
@@ -56,6 +56,31 @@ export class Subscriptions {
     this.shardChannels.clear()
   }
 
+  /**
+   * Whether a request changes subscriptions only at the shard of slot 0, and so needs no task. A task would wait
+   * for the reply before it. Clients such as Celery subscribe without waiting, and meanwhile cause the message
+   * on another connection.
+   */
+  isPlainChange(entry: CommandEntry | null, args: Args): boolean {
+    if (entry?.route !== 'subscription' || /^s(un)?subscribe$/.test(entry.name)) return false
+    const isSpecial = (name: string): boolean =>
+      name === INVALIDATIONS || mayBeNotified(name, entry.name.startsWith('p'))
+    return this.notified.size === 0 && !wordsOf(args).slice(1).some(isSpecial)
+  }
+
+  get homeLeg(): Leg {
+    const { legs } = this.ctx
+    return this.home ?? legs.sideAt(legs.ownerOf(0))
+  }
+
+  /** Sends a plain change. */
+  send(leg: Leg, args: Args, call: Call): void {
+    call.onAnswer = () => {
+      this.home = leg.session.state.hasChannelsOrPatterns ? leg : null
+    }
+    this.ctx.legs.send(leg, args, call)
+  }
+
   change({ name }: CommandEntry, args: Args): Task {
     if (name === 'ssubscribe') return this.joinShardChannels(args)
     return name === 'sunsubscribe' ? this.leaveShardChannels(args) : this.changeAtHome(name, args)
@@ -68,7 +93,7 @@ export class Subscriptions {
     // CLIENT TRACKING REDIRECT finds its receiver by the ID of a main leg, and a client that has only
     // subscribed has none. A PING opens one.
     if (legs.main.size === 0 && wordsOf(args).includes(INVALIDATIONS)) yield* ask(ctx, PING, ANY_SLOT)
-    const { leg, reply } = yield* ask(ctx, args, 0, () => this.home ?? legs.sideAt(legs.ownerOf(0)))
+    const { leg, reply } = yield* ask(ctx, args, 0, () => this.homeLeg)
     if (isErrorReply(reply)) return output.reply(reply)
     const isPattern = name.startsWith('p')
     const names = wordsOf(args).slice(1)

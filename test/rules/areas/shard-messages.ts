@@ -24,6 +24,12 @@ export const rules: Rule[] = [
     'return this.outbox.add(channel, message)',
     'return false',
   ]),
+  relayRule(
+    'subscriptions are pipelined',
+    'for the replies to earlier ones',
+    /expected \[ 'old other news' \]/,
+    ['proxy/core/shards/router.ts', 'isPlain ? this.takeSubscription(args)', 'false ? true'],
+  ),
   relayRule('a new leader takes over the outbox', 'what its primary had yet to send', /expected \[ '3' \]/, [
     OUTBOX,
     'for (const entry of inherited) this.enqueue(entry)',

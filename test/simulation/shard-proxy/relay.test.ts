@@ -100,6 +100,18 @@ test('a subscription that waits for a failover gets what is published meanwhile'
   expect([...outcome(it, subscriber), heard(late)]).toEqual(['1', 'news 1'])
 })
 
+test('a subscription does not wait for the replies to earlier ones', () => {
+  const { it, connect, proxy, publisher, scene, world } = begin()
+  const client = connect('SUBSCRIBE old')
+  const release = delay(it, (from, to) => from === scene.owner(A)!.host && to === proxy.host)
+  for (const line of ['UNSUBSCRIBE old', 'SUBSCRIBE other', 'SUBSCRIBE news']) client.send(line)
+  world.run(5)
+  publisher.ask(`${SCRIPT} 1`)
+  world.run(20)
+  release()
+  expect(outcome(it, client)).toEqual(['old other news 1'])
+})
+
 test.each([
   ['with', []],
   ['without', ['quorum-writes no']],
