@@ -55,6 +55,7 @@ const RESERVED: readonly [topics: RegExp, why: string][] = [
   [/^cluster-enabled$/, 'use --shards'],
   [/^cache-(mode|first-shards)$/, 'use --cache'],
   [/^dir$/, 'use --data'],
+  [/^role$/, 'send ACL SETROLE to the URL'],
   [
     /^(replicaof|daemonize|pidfile|logfile|cluster-config-file|deployment-id)$/,
     'the supervisor depends on it',

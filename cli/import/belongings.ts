@@ -3,8 +3,10 @@
  * target has, and a directive that the target has changed from the default, stay as they are. So nobody loses
  * a login.
  */
+
 import { defaultSettings } from '../../server/backup/own-config.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
+import { keyOfLine, requestToSet } from '../../shared/acl/roles.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { comparable } from '../../shared/acl/words.ts'
 import { readable } from '../../shared/bytes/text.ts'
@@ -89,7 +91,7 @@ export class Belongings {
     if (typeof present === 'string') refusals.push(present)
     for (const name of this.users.keys())
       if (typeof present === 'string' || present.has(name)) this.users.delete(name)
-    await send('user', this.users, (name, rules) => ['ACL', 'SETUSER', name, 'reset', ...rules.split(' ')])
+    await send('user', this.users, (name, rules) => requestToSet(name, rules.split(' ')))
     await send('setting', this.settings, (name, value) => ['CONFIG', 'SET', name, value])
     return refusals
   }
@@ -151,7 +153,7 @@ async function usersOf(side: Side): Promise<Values | string> {
   const lines = await listAt(side, 'ACL', 'LIST')
   if (typeof lines === 'string') return lines
   const users = lines.map(line => comparable(line).split(' ').filter(Boolean))
-  return new Map(users.map(([, name, ...rules]) => [name!, rules.join(' ')]))
+  return new Map(users.map(words => [keyOfLine(words), words.slice(2).join(' ')]))
 }
 
 /** Only those that are needed, because others are secret. */

@@ -28,6 +28,7 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
   [/^cluster-enabled$/, 'use --shards'],
   [/^cache-(mode|first-shards)$/, 'use --cache'],
   [/^quorum-writes$/, 'use --quorum-writes'],
+  [/^role$/, 'send ACL SETROLE to the URL'],
   [/^(dir|daemonize|supervised)$/, 'the unit decides that'],
 ]
 

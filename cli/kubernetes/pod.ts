@@ -180,7 +180,7 @@ export function readSecure(env: NodeJS.ProcessEnv): ConnectionOptions | null {
   return { ca: read('ca'), cert: read('cert'), key: read('key'), checkServerIdentity: () => undefined }
 }
 
-/** The `user` lines of an ACL file in a mounted Secret, which may have users for only one kind of pod. */
+/** The lines of an ACL file in a mounted Secret, which may have users for only one kind of pod. */
 function readUsers(path: string): string[] {
   if (path === '') return []
   const directory = dirname(path)
@@ -195,9 +195,9 @@ function readUsers(path: string): string[] {
     .map(line => trim(line))
   return lines.flatMap((line, at) => {
     if (saysNothing(line)) return []
-    const name = /^user[ \t]+([^ \t]+)/.exec(line)?.[1]
+    const [, kind, name] = /^(user|role)[ \t]+([^ \t]+)/.exec(line) ?? []
     if (name === undefined) throw new Error(`${path}, line ${at + 1}: it does not begin with 'user <name>'`)
-    if (name === 'default') {
+    if (kind === 'user' && name === 'default') {
       throw new Error(
         `${path}, line ${at + 1}: the user default is the pods' own, with the password of the set`,
       )

@@ -88,7 +88,7 @@ export function createStore(): ConfigStore {
     if (store.bool('cluster-enabled')) return NO_CLUSTER
     if (store.bool('control-tls')) return "A proxy's control port has no TLS"
     if (store.given('tls-auth-clients-user')) return 'Set tls-auth-clients-user on the servers instead'
-    const idle = ['user', 'rename-command'].find(name => store.fileLines(name).length > 0)
+    const idle = ['user', 'role', 'rename-command'].find(name => store.fileLines(name).length > 0)
     if (idle !== undefined) return `A proxy does not apply '${idle}': set it on the servers instead`
     if (store.given('sentinel')) return "A proxy has no directive 'sentinel': use 'sentinels'"
     const id = store.text('deployment-id')

@@ -33,7 +33,7 @@ export class SentinelHost implements CommandHost {
     this.users.log.most = store.number('acllog-max-len')
     this.users.requirePassword(store.text('requirepass'))
     this.given = this.users.default
-    this.users.configure(store.fileLines('user'))
+    this.users.configure(store)
   }
 
   /**

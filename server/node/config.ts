@@ -58,7 +58,7 @@ export function loadConfig(
   store.put('dir', [fromUtf8(files.directory())])
   users.allChannels = store.text('acl-pubsub-default') === 'allchannels'
   users.requirePassword(store.text('requirepass'))
-  users.configure(store.fileLines('user'))
+  users.configure(store)
 }
 
 function rename(commands: CommandTable, from: string, to: string): string | null {

@@ -19,8 +19,7 @@ export function visibleArg(entry: CommandEntry, args: Args, i: number, most?: nu
 
 function isSecret(entry: CommandEntry, args: Args, i: number): boolean {
   if (entry.name === 'auth') return i >= 1
-  if (entry.name === 'acl|setuser' || entry.name === 'acl|deluser' || entry.name === 'acl|getuser')
-    return i >= 2
+  if (/^acl\|((set|del|get)user|setrole)$/.test(entry.name)) return i >= 2
   if (entry.name === 'config|set') {
     return i >= 3 && i % 2 === 1 && SENSITIVE_DIRECTIVES.has(lowerCase(args.text(i - 1, DIRECTIVE_MAX)))
   }

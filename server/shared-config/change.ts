@@ -1,6 +1,6 @@
 /** What ACL and CONFIG SET ask for, in a form that a replica can pass to its primary. */
 import type { User } from '../../shared/acl/user.ts'
-import { DEFAULT_USER } from '../../shared/acl/users.ts'
+import { DEFAULT_USER, linkRoles } from '../../shared/acl/users.ts'
 import { refuseMisfit } from '../config/memory-fit.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../config/shared-directives.ts'
 import type { Server } from '../engine/server.ts'
@@ -24,14 +24,21 @@ export function resolve(server: Server, state: SharedState, change: Change, loca
       ? [[change.name, withRules(server, state, change.name, change.rules)] as const]
       : change.pairs.map(([name, value]) => [name, userOf(users, name, value)] as const)
   const facts: Fact[] = []
+  const after = new Map(users.snapshot())
   for (const [name, user] of new Map(drafts)) {
     if (typeof user === 'string') return `ERR ${user}`
-    const refusal = lockOut(server, name, user)
-    if (refusal !== null) return refusal
+    if (user === undefined) after.delete(name)
+    else after.set(name, user)
     const value = valueOfUser(user)
     const stored = userOf(users, name, value)
     if (typeof stored === 'string') return `ERR These rules cannot be stored: ${stored}`
     facts.push({ kind: 'user', name, value })
+  }
+  // The change of a role also changes its users.
+  const linked = linkRoles(after)
+  for (const name of users.snapshot().keys()) {
+    const refusal = lockOut(server, name, linked.get(name))
+    if (refusal !== null) return refusal
   }
   return state.ledger.hasRoom(facts) ? facts : 'ERR The shared users would take too much memory'
 }
@@ -47,12 +54,12 @@ function withRules(
   rules: readonly string[],
 ): User | string {
   const { users } = host
-  const present = users.get(name)
+  const present = users.snapshot().get(name)
   if (present !== undefined && state.formerUsers.has(name)) {
     const repeated = users.draft(name, rules, state.formerUsers.get(name))
     if (typeof repeated !== 'string' && valueOfUser(repeated) === valueOfUser(present)) return present
   }
-  return users.draft(name, rules, present)
+  return users.edit(name, rules)
 }
 
 export function valueIn(pairs: Pairs, directive: string): string | undefined {

@@ -34,6 +34,8 @@ function isChange({ name }: CommandEntry, args: Args): boolean {
       return args.text(2, NAME_MAX) !== NODE_USER
     case 'ft.config|set':
     case 'acl|deluser':
+    case 'acl|setrole':
+    case 'acl|delrole':
     case 'acl|load':
     case 'script|load':
     case 'script|flush':

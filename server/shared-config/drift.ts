@@ -25,7 +25,7 @@ const LOGIN: Topic = { kind: 'setting', name: 'masterauth' }
 
 function digestsOf(server: Server): Digests {
   const values = valuesInForce(server)
-  for (const user of server.host.users.all()) {
+  for (const user of server.host.users.snapshot().values()) {
     const key = keyOf({ kind: 'user', name: user.name })
     values.set(key, comparable(user.line(false)))
   }

@@ -81,7 +81,7 @@ function userOrDisabled({ host: { users }, logger }: Server, { name, value }: Fa
   logger.warning(
     `Shared config: the user '${shown(name)}' is off here, its rules are unreadable: ${shown(user)}`,
   )
-  const disabled = users.fromRules(name, ['off', 'resetchannels'])
+  const disabled = users.fromRules(name, ['resetchannels'])
   return typeof disabled === 'string' ? undefined : disabled
 }
 

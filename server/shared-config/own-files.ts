@@ -72,7 +72,7 @@ export class OwnFiles {
     const { users } = host
     const present = users.snapshot()
     users.allChannels = !users.allChannels
-    users.configure(store.fileLines('user'))
+    users.configure(store)
     host.userFile()?.load()
     const former = valuesInForce(this.server)
     users.allChannels = !users.allChannels

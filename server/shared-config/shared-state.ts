@@ -335,7 +335,7 @@ export class SharedState {
     const before = server.host.users.snapshot()
     enforceUsers(server, users)
     for (const { name } of users) {
-      const user = server.host.users.get(name)
+      const user = server.host.users.snapshot().get(name)
       if (user === undefined) this.formerUsers.delete(name)
       else if (user !== before.get(name)) this.formerUsers.set(name, before.get(name))
     }

@@ -7,7 +7,6 @@
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { settleUsers } from '../../shared/acl/settle.ts'
 import type { User } from '../../shared/acl/user.ts'
-import { isOneWord } from '../../shared/acl/words.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import { isLocal } from '../../shared/client/local.ts'
 import type { SharedUsers, UserFile } from '../../shared/command/context.ts'
@@ -133,16 +132,16 @@ export class Sharing implements SharedUsers {
   setUser(name: string, rules: readonly string[]): void {
     if (name !== NODE_USER) return this.submit({ does: 'rules', name, rules })
     const { users } = this.server.host
-    const user = users.draft(name, rules, users.get(name))
+    const user = users.edit(name, rules)
     replyAfter(this.ctx, done => done(typeof user === 'string' ? `ERR ${user}` : this.putNodeUser(user)))
   }
 
   deleteUsers(names: readonly string[]): void {
-    const existing = [...new Set(names)].filter(name => this.server.host.users.get(name)).length
+    const existing = [...new Set(names)].filter(name => this.server.host.users.snapshot().has(name)).length
     const refusal = names.includes(NODE_USER) ? this.putNodeUser(undefined) : null
     if (refusal !== null) return this.ctx.reply.error(refusal)
     // Also those that are unknown here: another server may have them from its files.
-    const shared = names.filter(name => name !== NODE_USER && isOneWord(name))
+    const shared = names.filter(name => name !== NODE_USER)
     this.submit({ does: 'users', pairs: shared.map(name => [name, '']) }, () => existing)
   }
 

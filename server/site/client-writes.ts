@@ -3,6 +3,7 @@
  * Indexes, users and settings, which the log has as metadata, become the commands that make them.
  * A batch of a proxy (engine/proxied/batch.ts) becomes one transaction for each of its clients.
  */
+import { headOf, requestToSet } from '../../shared/acl/roles.ts'
 import { digits } from '../../shared/bytes/integer.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { encodeRequest, type Words } from '../../shared/resp/request.ts'
@@ -135,7 +136,8 @@ function commandFor(change: Change): Words | null {
       const fact = parseEntry({ kind, name }, value ?? '')?.value
       if (fact === undefined) return null
       if (kind === 'setting') return ['CONFIG', 'SET', name, fact]
-      return fact === '' ? ['ACL', 'DELUSER', name] : ['ACL', 'SETUSER', name, 'reset', ...JSON.parse(fact)]
+      const [what, own] = headOf(name)
+      return fact === '' ? ['ACL', `DEL${what.toUpperCase()}`, own] : requestToSet(name, JSON.parse(fact))
     }
     default:
       return null

@@ -1,4 +1,4 @@
-/** One user: whether it is enabled, its passwords, and its permissions. */
+/** One user: whether it is enabled, its passwords, and its permissions. A role has only the last. */
 
 import { createHash } from 'node:crypto'
 import { lowerCase } from '../bytes/ascii.ts'
@@ -7,6 +7,7 @@ import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
 import type { CommandNames } from './command-rules.ts'
 import { BAD_HASH, NO_SUCH_PASSWORD, SYNTAX } from './errors.ts'
+import { headOf, isRoleKey, refuseRoleName, roleKey } from './roles.ts'
 import { type Denial, Selector } from './selector.ts'
 
 /** The defaults for new users, and for `reset`. */
@@ -20,9 +21,12 @@ export interface Defaults {
 
 /** In ascending order of how far the check got. */
 const REASONS = ['database', 'command', 'key', 'channel']
+const OF_USERS = /^([<>#!]|role=|(on|off|nopass|resetpass|resetroles|(skip-)?sanitize-payload)$)/i
 
 export class User {
+  /** For a role, its key. */
   readonly name: string
+  readonly isRole: boolean
   enabled = false
   /** Whether any password is accepted. */
   noPassword = false
@@ -30,13 +34,18 @@ export class User {
   /** SHA-256 in hexadecimal. */
   private passwords: string[] = []
   /** The user's own permissions, then those in parentheses. */
-  selectors: [Selector, ...Selector[]]
+  own: [Selector, ...Selector[]]
+  /** The names of its roles. One that does not exist allows nothing. */
+  roles: readonly string[] = []
+  /** Those roles as `linked` has found them. */
+  private found: readonly User[] = []
   private readonly defaults: Defaults
 
   constructor(name: string, defaults: Defaults) {
     this.name = name
+    this.isRole = isRoleKey(name)
     this.defaults = defaults
-    this.selectors = [new Selector(defaults.names, defaults.allChannels())]
+    this.own = [new Selector(defaults.names, defaults.allChannels())]
   }
 
   copy(): User {
@@ -45,20 +54,37 @@ export class User {
     copy.noPassword = this.noPassword
     copy.sanitizes = this.sanitizes
     copy.passwords = [...this.passwords]
-    const [root, ...others] = this.selectors
+    copy.roles = this.roles
+    copy.found = this.found
+    const [root, ...others] = this.own
     const { names } = this.defaults
-    copy.selectors = [root.copy(names), ...others.map(selector => selector.copy(names))]
+    copy.own = [root.copy(names), ...others.map(selector => selector.copy(names))]
     return copy
+  }
+
+  /** This user with its roles as they are among `all`. It is a new object if that changes anything. */
+  linked(all: ReadonlyMap<string, User>): User {
+    const found = this.roles.flatMap(name => all.get(roleKey(name)) ?? [])
+    if (found.length === this.found.length && found.every((role, i) => role === this.found[i])) return this
+    const copy = this.copy()
+    copy.found = found
+    return copy
+  }
+
+  /** Its own and those of its roles. */
+  get selectors(): readonly Selector[] {
+    return this.found.length === 0 ? this.own : this.own.concat(...this.found.map(({ own }) => own))
   }
 
   /** Whether the user may do everything, so that no checks are necessary. */
   get unlimited(): boolean {
-    return this.selectors[0].unlimited
+    return this.own[0].unlimited || this.found.some(role => role.unlimited)
   }
 
   /** Applies one rule, or a whole selector in parentheses; returns an error text, or null. */
   apply(rule: string): string | null {
     if (rule === '') return null
+    if (this.isRole && OF_USERS.test(rule)) return 'A role has only permissions'
     switch (lowerCase(rule)) {
       case 'on':
       case 'off':
@@ -74,7 +100,10 @@ export class User {
         this.passwords = []
         return null
       case 'clearselectors':
-        this.selectors = [this.selectors[0]]
+        this.own = [this.own[0]]
+        return null
+      case 'resetroles':
+        this.roles = []
         return null
       case 'reset':
         this.reset()
@@ -83,7 +112,14 @@ export class User {
     if ('>#'.includes(rule[0]!)) return this.addPassword(rule)
     if ('<!'.includes(rule[0]!)) return this.removePassword(rule)
     if (rule.startsWith('(') && rule.endsWith(')')) return this.addSelector(rule.slice(1, -1))
-    return this.selectors[0].apply(rule)
+    if (/^role=/i.test(rule)) return this.setRoles(rule.slice('role='.length).split(','))
+    return this.own[0].apply(rule)
+  }
+
+  private setRoles(names: readonly string[]): string | null {
+    if (names.some(name => refuseRoleName(name) !== null)) return SYNTAX
+    this.roles = [...new Set(names)]
+    return null
   }
 
   private reset(): void {
@@ -92,7 +128,8 @@ export class User {
     this.noPassword = false
     this.sanitizes = true
     this.passwords = []
-    this.selectors = fresh.selectors
+    this.own = fresh.own
+    this.roles = []
   }
 
   private addPassword(rule: string): string | null {
@@ -118,7 +155,7 @@ export class User {
       const error = rule === '' ? null : rule.startsWith('(') ? SYNTAX : selector.apply(rule)
       if (error !== null) return error
     }
-    this.selectors.push(selector)
+    this.own.push(selector)
     return null
   }
 
@@ -191,20 +228,25 @@ export class User {
   }
 
   /** The rules that recreate this user; each selector is one word. */
-  rules(exact = true): string[] {
-    const [root, ...others] = this.selectors
+  rules(exact = true, roles = this.roles): string[] {
+    const [root, ...others] = this.own
     const hashes = this.passwords.map(hash => `#${hash}`)
     return [
-      ...this.flags(),
+      ...(this.isRole ? [] : this.flags()),
       ...hashes,
+      ...(roles.length === 0 ? [] : [`role=${roles}`]),
       ...root.describe(exact).split(' '),
       ...others.map(selector => `(${selector.describe(exact)})`),
     ]
   }
 
-  /** The user as a line of an ACL file; unless `exact`, of ACL LIST (see `Selector.describeKeys`). */
+  /**
+   * The user as a line of an ACL file; unless `exact`, of ACL LIST (see `Selector.describeKeys`). One shard may
+   * have deleted a role while another assigned it. A file that named such a role would not load.
+   */
   line(exact = true): string {
-    return ['user', this.name, ...this.rules(exact)].join(' ')
+    const existing = this.found.map(({ name }) => headOf(name)[1])
+    return [...headOf(this.name), ...this.rules(exact, existing)].join(' ')
   }
 }
 

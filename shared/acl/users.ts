@@ -1,9 +1,10 @@
 /**
- * The users of a process. A changed user is replaced as a whole, after all its new rules were parsed, so a
+ * The users and roles of a process. A changed user is replaced as a whole, after all its new rules were parsed, so a
  * half-applied change is never visible.
  */
 import type { CommandTable } from '../command/table.ts'
 import { AclLog } from './acl-log.ts'
+import { headOf, isRoleKey, NO_SUCH_ROLE, refuseRoleName, roleKey } from './roles.ts'
 import { User } from './user.ts'
 import { readUserLines } from './user-lines.ts'
 import { isOneWord, joinSelectors } from './words.ts'
@@ -47,37 +48,60 @@ export class Users {
     return !noPassword || !enabled
   }
 
+  /** Never a role. */
   get(name: string): User | undefined {
-    return this.byName.get(name)
+    const user = this.byName.get(name)
+    return user?.isRole ? undefined : user
   }
 
   /** Sorted by the bytes of their names. */
   all(): User[] {
+    return this.sorted().filter(({ isRole }) => !isRole)
+  }
+
+  roles(): User[] {
+    return this.sorted().filter(({ isRole }) => isRole)
+  }
+
+  private sorted(): User[] {
     return [...this.byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** The current users, for comparison after a change. */
+  /** The current users and roles, for comparison after a change. */
   snapshot(): ReadonlyMap<string, User> {
     return this.byName
   }
 
-  /** Creates or changes a user. Returns null, or an error text without its code; then nothing has changed. */
+  /** Creates or changes a user or role. Returns null, or an error text without its code; then nothing has changed. */
   set(name: string, words: readonly string[]): string | null {
-    const user = this.draft(name, words, this.byName.get(name))
+    const user = this.edit(name, words)
     if (typeof user === 'string') return user
     this.replace([user])
     return null
   }
 
-  /** What `set` would make of `from`, or its error text. */
+  /** What `set` would make of the present user, or its error text. */
+  edit(name: string, words: readonly string[]): User | string {
+    const present = this.byName.get(name)
+    const user = this.draft(name, words, present)
+    const isMissing = (role: string): boolean =>
+      !present?.roles.includes(role) && !this.byName.has(roleKey(role))
+    const missing = typeof user === 'string' ? undefined : user.roles.find(isMissing)
+    return missing === undefined ? user : `Error in ACL SETUSER modifier 'role=${missing}': ${NO_SUCH_ROLE}`
+  }
+
+  /** The same for `from`, whose roles need not exist. */
   draft(name: string, words: readonly string[], from: User | undefined): User | string {
     const user = from?.copy() ?? this.make(name)
-    return applyAll(user, words, 'ACL SETUSER modifier') ?? user
+    return (
+      applyAll(user, words, `ACL ${user.isRole ? 'SETROLE' : 'SETUSER'} modifier`) ?? user.linked(this.byName)
+    )
   }
 
   /** The user whose `rules()` these are, or an error text. */
   fromRules(name: string, rules: readonly string[]): User | string {
-    if (!isOneWord(name)) return 'Spaces not allowed in ACL usernames'
+    const refusal = refuseName(name)
+    if (refusal !== null) return refusal
     const user = this.make(name)
     for (const rule of rules) {
       const error = user.apply(rule)
@@ -88,18 +112,18 @@ export class Users {
 
   /** Replaces all users; `default` must be among them. */
   restore(snapshot: ReadonlyMap<string, User>): void {
-    this.byName = snapshot
+    this.byName = linkRoles(snapshot)
   }
 
   private replace(users: readonly User[]): void {
-    this.byName = new Map([...this.byName, ...users.map((user): [string, User] => [user.name, user])])
+    this.restore(new Map([...this.byName, ...users.map((user): [string, User] => [user.name, user])]))
   }
 
   /** Deletes users; returns how many of them existed. */
   delete(names: readonly string[]): number {
     const left = new Map(this.byName)
     const gone = names.filter(name => left.delete(name)).length
-    this.byName = left
+    this.restore(left)
     return gone
   }
 
@@ -116,21 +140,22 @@ export class Users {
     return user
   }
 
-  /** Returns why a `user` line of a configuration, given as words, is invalid; or null. */
+  /** Returns why a line of a configuration is invalid, or null. Its first word is the name, or a role's key. */
   refusal(line: readonly string[]): string | null {
     const user = this.read(line)
     return typeof user === 'string' ? user : null
   }
 
-  /** Applies the `user` lines of a configuration, which must be valid. */
-  configure(lines: readonly (readonly string[])[]): void {
+  /** Applies the `user` and `role` lines of a configuration, except for invalid ones. */
+  configure(store: { fileLines(name: string): readonly (readonly string[])[] }): void {
+    const roles = store.fileLines('role').map(line => line.with(0, roleKey(line[0]!)))
+    const lines = [...roles, ...store.fileLines('user')]
     this.replace(lines.map(line => this.read(line)).filter(user => typeof user !== 'string'))
   }
 
   private read([name = '', ...words]: readonly string[]): User | string {
-    if (!isOneWord(name)) return 'Spaces not allowed in ACL usernames'
     const user = this.make(name)
-    return applyAll(user, words, 'user declaration') ?? user
+    return refuseName(name) ?? applyAll(user, words, `${headOf(name)[0]} declaration`) ?? user
   }
 
   /** Replaces all users by those of a file. Returns null, or an error text; then nothing has changed. */
@@ -138,16 +163,30 @@ export class Users {
     const found = readUserLines(text, file, this.make)
     if (typeof found === 'string') return found
     if (!found.has(DEFAULT_USER)) found.set(DEFAULT_USER, this.openUser())
-    this.byName = found
+    this.restore(found)
     return null
   }
 
-  /** All users in the format of an ACL file. */
-  text(): string {
-    return this.all()
-      .map(user => `${user.line()}\n`)
-      .join('')
+  /** The roles and then the users; see `User.line`. */
+  lines(exact = true): string[] {
+    return [...this.roles(), ...this.all()].map(user => user.line(exact))
   }
+
+  /** In the format of an ACL file. */
+  text(): string {
+    return `${this.lines().join('\n')}\n`
+  }
+}
+
+/** The same map if every user has its roles as they are there. */
+export function linkRoles(all: ReadonlyMap<string, User>): ReadonlyMap<string, User> {
+  const changed = [...all.values()].map(user => user.linked(all)).filter(user => user !== all.get(user.name))
+  return changed.length === 0 ? all : new Map([...all, ...changed.map(user => [user.name, user] as const)])
+}
+
+function refuseName(key: string): string | null {
+  if (isRoleKey(key)) return refuseRoleName(headOf(key)[1])
+  return isOneWord(key) ? null : 'Spaces not allowed in ACL usernames'
 }
 
 /** Applies rules to a user; returns null, or an error text that names the invalid rule. */

@@ -15,10 +15,18 @@ const DEPRECATED: readonly string[] = [
 /** The least and the greatest number of arguments. */
 const FILE_ONLY: ReadonlyMap<string, readonly [min: number, max: number]> = new Map([
   ['rename-command', [2, 2]],
+  ['role', [1, Number.POSITIVE_INFINITY]],
   ['user', [1, Number.POSITIVE_INFINITY]],
 ])
 
-const KEPT_BY_REWRITE: readonly string[] = ['include', 'rename-command', 'user', 'loadmodule', 'sentinel']
+const KEPT_BY_REWRITE: readonly string[] = [
+  'include',
+  'rename-command',
+  'role',
+  'user',
+  'loadmodule',
+  'sentinel',
+]
 
 const BAD_DIRECTIVE = 'Bad directive or wrong number of arguments'
 const NO_MODULE_FOR_CONFIG =

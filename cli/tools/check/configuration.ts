@@ -2,6 +2,7 @@
  * Checks directives and users by loading them into the stores that a server or a sentinel starts with. A
  * start ends at the first error; here each line is tried. No value is printed, because it may be a password.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { sentinelCommands } from '../../../sentinel/commands/list.ts'
@@ -13,6 +14,7 @@ import { Names } from '../../../sentinel/io/names.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { createServerConfig } from '../../../server/config/server-config.ts'
 import { renameWarnings } from '../../../server/log/renamed-commands.ts'
+import { keyOfLine } from '../../../shared/acl/roles.ts'
 import { Users } from '../../../shared/acl/users.ts'
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { readable } from '../../../shared/bytes/text.ts'
@@ -85,14 +87,17 @@ export function checkSettings(settings: Fields, where: string, findings: Finding
 export function checkUsers(lines: [line: string, place: string][], program: Program, findings: Findings) {
   const users = new Users(commandsOf(program))
   const seen = new Set<string>()
+  // Each line is judged by itself, so the roles that it may name are declared after it.
+  const roles = new Set(lines.flatMap(([line]) => /^[ \t]*role[ \t]+([^\s,"'\\]+)/.exec(line)?.[1] ?? []))
+  const declarations = [...roles].map(name => `\nrole ${name}`).join('')
   for (const [line, place] of lines) {
-    const name = /^[ \t]*user[ \t]+([^ \t\r]+)/.exec(line)?.[1]
-    const error = users.load(line, '')?.replace(/^:1:? | ?WARNING: ACL errors.*$|:1: /g, '')
-    const reason = error ?? (name !== undefined && seen.has(name) ? 'It is declared twice' : undefined)
-    if (name !== undefined) seen.add(name)
-    if (reason === undefined) continue
-    const what = name === undefined ? 'A line' : `The user ${readable(name)}`
-    findings.add('blocker', 'user', place, `${what} is refused: ${told(reason)}`)
+    const [, kind, name] = /^[ \t]*(user|role)[ \t]+([^ \t\r]+)/.exec(line) ?? []
+    const text = kind === 'user' ? line + declarations : line
+    const error = users.load(text, '')?.replace(/^:1:? |^: | ?WARNING: ACL errors.*$|:1: /g, '')
+    const what = name === undefined ? 'A line' : `The ${kind} ${readable(name)}`
+    const reason = error ?? (name !== undefined && seen.has(what) ? 'It is declared twice' : undefined)
+    seen.add(what)
+    if (reason !== undefined) findings.add('blocker', 'user', place, `${what} is refused: ${told(reason)}`)
   }
 }
 
@@ -123,15 +128,16 @@ export function checkConfigFile(path: string, findings: Findings): void {
     const error = errorOf(() => (isSentinel ? sentinel : store).load([line]))
     if (!error?.place) ofWhole = error
     let reason = error?.place ? error.reason : null
-    if (reason === null && name === 'user') {
-      reason = declared.has(first) ? 'It is declared twice' : users.refusal([first, ...rest])
-      declared.add(first)
+    if (reason === null && (name === 'user' || name === 'role')) {
+      const key = keyOfLine([name, first])
+      reason = declared.has(key) ? 'It is declared twice' : users.refusal([key, ...rest])
+      declared.add(key)
     } else if (reason === null && name === 'rename-command' && !isSentinel) {
       if (commands.get(lowerCase(first)) === undefined) reason = 'Holdfast has no such command'
       else if (!commands.rename(first, rest[0]!)) reason = 'The new name is taken'
     }
     if (reason === null) continue
-    const what = ['user', 'rename-command', 'loadmodule'].includes(name) ? `${name} ${first}` : name
+    const what = ['user', 'role', 'rename-command', 'loadmodule'].includes(name) ? `${name} ${first}` : name
     const kind = name === 'user' ? 'user' : name === 'loadmodule' ? 'module' : 'directive'
     findings.add('blocker', kind, placeText(line.place), `${readable(what)} is refused: ${told(reason)}`)
   }

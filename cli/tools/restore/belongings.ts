@@ -9,6 +9,7 @@ import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { FLUSH, parseEntry, type SharedKind, topicOf } from '../../../server/shared-config/entry.ts'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
+import { headOf, isRoleKey, keyOfLine, requestToSet } from '../../../shared/acl/roles.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../mistake.ts'
@@ -103,8 +104,9 @@ export class Belongings {
       }
       for (const { name, value } of this.scripts) await send(`script ${name}`, 'SCRIPT', 'LOAD', value)
       for (const { name, value } of this.settings) await send(`setting ${name}`, 'CONFIG', 'SET', name, value)
-      for (const { name, value } of this.users)
-        await send(`user ${name}`, 'ACL', 'SETUSER', name, 'reset', ...JSON.parse(value))
+      const rolesFirst = this.users.toSorted((a, b) => Number(isRoleKey(b.name)) - Number(isRoleKey(a.name)))
+      for (const { name, value } of rolesFirst)
+        await send(headOf(name).join(' '), ...requestToSet(name, JSON.parse(value)))
     }
     if (refusals.length > 0) throw new Mistake(sentence(`The keys are restored, but ${refusals.join('; ')}`))
   }
@@ -117,8 +119,10 @@ export class Belongings {
   ): Promise<string | null> {
     if (users.length === 0) return null
     const vital = await vitalUsers(session)
-    const listed = await session.call('ACL', 'USERS')
-    const present = new Set('items' in listed ? listed.items.map(textOf) : [])
+    const listed = await session.call('ACL', 'LIST')
+    const present = new Set(
+      'items' in listed ? listed.items.map(line => keyOfLine(textOf(line).split(' '))) : [],
+    )
     const stays = ({ name, isShared }: Item): boolean => vital.has(name) || (!isShared && present.has(name))
     const { kept = [], taken = [] } = Object.groupBy(users, user => (stays(user) ? 'kept' : 'taken'))
     if (!isAsked)

@@ -2,6 +2,7 @@
 
 import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
+import { headOf, isRoleKey, keyOfLine } from '../../../shared/acl/roles.ts'
 import { comparable } from '../../../shared/acl/words.ts'
 import { parsePairs } from '../../../shared/health/fields.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
@@ -26,10 +27,10 @@ interface Holding {
 /** A value, and the servers that have it. */
 type Variant = [value: string | undefined, servers: string[]]
 
-/** The rules by name. They have the hashes of the passwords. */
+/** The rules by name, or by the key of a role. They have the hashes of the passwords. */
 export const readUsers: Reader = async session => {
   const lines = (await session.ask<string[]>('ACL', 'LIST')).map(line => comparable(line).split(' '))
-  return new Map(lines.map(([, name = '', ...rules]) => [name, rules.filter(Boolean).join(' ')]))
+  return new Map(lines.map(words => [keyOfLine(words), words.slice(2).filter(Boolean).join(' ')]))
 }
 
 /** How the users of a next primary differ from those in force, as predicates. `owner` has the latter. */
@@ -37,8 +38,9 @@ export function userChanges(users: Values, next: Values, owner: string): string[
   return [...new Set([...users.keys(), ...next.keys()])]
     .filter(name => name !== NODE_USER && users.get(name) !== next.get(name))
     .map(name => {
-      if (!users.has(name)) return `has the user ${name}, whom ${owner} lacks`
-      return `${next.has(name) ? 'has other passwords or rules for' : 'lacks'} the user ${name}`
+      const title = headOf(name).join(' ')
+      if (!users.has(name)) return `has the ${title}, ${isRoleKey(name) ? 'which' : 'whom'} ${owner} lacks`
+      return `${next.has(name) ? 'has other passwords or rules for' : 'lacks'} the ${title}`
     })
 }
 

@@ -1,7 +1,7 @@
 /** Tries a change of a user in the tool: whom it would lock out, and the command that reverts it. */
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import type { User } from '../../../shared/acl/user.ts'
-import { Users } from '../../../shared/acl/users.ts'
+import { linkRoles, Users } from '../../../shared/acl/users.ts'
 import { commandsOf } from '../check/configuration.ts'
 
 type UsersByName = ReadonlyMap<string, User | undefined>
@@ -23,11 +23,16 @@ function can(user: User | undefined, ...commands: string[]): boolean {
   return user?.enabled === true && passwordRules(user).length > 0 && commands.every(name => user.mayRun(name))
 }
 
+function withRoles(users: UsersByName): UsersByName {
+  return linkRoles(new Map([...users].flatMap(([name, user]) => (user ? [[name, user] as const] : []))))
+}
+
 /**
  * In the form of `hazardsOf`.
  * @param ofReplicas the user as whom replicas log in; '' without any
  */
-export function userHazards(before: UsersByName, after: UsersByName, ofReplicas = ''): string[] {
+export function userHazards(former: UsersByName, next: UsersByName, ofReplicas = ''): string[] {
+  const [before, after] = [withRoles(former), withRoles(next)]
   // With less, `holdfast user set` cannot give anything back.
   const administrators = (users: UsersByName) =>
     [...users.keys()].filter(
@@ -51,6 +56,7 @@ export function userRevert(name: string, before: User | undefined, after: User |
   const resets = [
     'resetkeys',
     'clearselectors',
+    ...(after.roles.length > 0 ? ['resetroles'] : []),
     ...(rights(after).some(rule => /^(db=|resetdbs)/.test(rule)) ? ['alldbs'] : []),
   ]
   const [had, has] = [passwordRules(before), passwordRules(after)]

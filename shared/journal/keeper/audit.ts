@@ -2,6 +2,7 @@
  * Who has changed what. The journal wraps the few commands that concern it, so no other request pays for it.
  * Users are compared before and after a command, whose own words may be passwords.
  */
+import { headOf } from '../../acl/roles.ts'
 import type { User } from '../../acl/user.ts'
 import type { Users } from '../../acl/users.ts'
 import type { Client } from '../../client/client.ts'
@@ -14,7 +15,13 @@ import { type Actor, type Draft, httpActor, tidy } from '../entry.ts'
 const NAME_MAX = 100
 const WORDS_MAX = 32
 
-export const USER_COMMANDS: readonly string[] = ['acl|setuser', 'acl|deluser', 'acl|load']
+export const USER_COMMANDS: readonly string[] = [
+  'acl|setuser',
+  'acl|deluser',
+  'acl|setrole',
+  'acl|delrole',
+  'acl|load',
+]
 
 /** Looks at a command before it runs. What it returns is called afterwards, unless the reply is an error. */
 type Auditor = (args: Args) => (() => void) | null
@@ -61,8 +68,9 @@ export function watchUsers(users: Users): () => Draft[] {
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((name): Draft[] => {
       const change = before.get(name) === after.get(name) ? '' : changeOf(before.get(name), after.get(name))
       if (change === '') return []
+      const [kind, own] = headOf(name)
       return [
-        { kind: 'user', topic: shown(name), severity: 'info', text: `The user ${quoted(name)} ${change}.` },
+        { kind: 'user', topic: shown(name), severity: 'info', text: `The ${kind} ${quoted(own)} ${change}.` },
       ]
     })
   }

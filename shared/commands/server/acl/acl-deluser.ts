@@ -1,6 +1,7 @@
 /** ACL DELUSER: deletes users and closes their connections. */
 import { settleUsers } from '../../../acl/settle.ts'
 import { DEFAULT_USER } from '../../../acl/users.ts'
+import { isOneWord } from '../../../acl/words.ts'
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
 
@@ -16,12 +17,17 @@ export const aclDeluser = command<CommandContext>({
   route: 'shards:max',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(ctx, args) {
-    const { reply, host } = ctx
     const names = Array.from({ length: args.argc - 2 }, (_, i) => args.text(2 + i))
-    if (names.includes(DEFAULT_USER)) return reply.error("ERR The 'default' user cannot be removed")
-    if (host.sharedUsers) return host.sharedUsers.deleteUsers(names)
-    const before = host.users.snapshot()
-    reply.integer(host.users.delete(names))
-    settleUsers(ctx, before)
+    if (names.includes(DEFAULT_USER)) ctx.reply.error("ERR The 'default' user cannot be removed")
+    else deleteAll(ctx, names.filter(isOneWord))
   },
 })
+
+/** For users, or the keys of roles. */
+export function deleteAll(ctx: CommandContext, names: readonly string[]): void {
+  const { reply, host } = ctx
+  if (host.sharedUsers) return host.sharedUsers.deleteUsers(names)
+  const before = host.users.snapshot()
+  reply.integer(host.users.delete(names))
+  settleUsers(ctx, before)
+}

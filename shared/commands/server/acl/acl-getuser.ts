@@ -1,5 +1,6 @@
 /** ACL GETUSER: the passwords and permissions of a user. */
 import type { Selector } from '../../../acl/selector.ts'
+import type { User } from '../../../acl/user.ts'
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
 import type { ReplyWriter } from '../../../resp/reply-writer.ts'
@@ -21,10 +22,10 @@ export const aclGetuser = command<CommandContext>({
   run({ reply, host }, args) {
     const user = host.users.get(args.text(2))
     if (user === undefined) return reply.null()
-    const [root, ...others] = user.selectors
-    // Clients that are written for Redis do not expect the field.
-    const withDatabases = user.selectors.some(({ databases }) => databases !== null)
-    reply.map(withDatabases ? 7 : 6)
+    // Clients that are written for Redis expect neither field.
+    const withDatabases = user.own.some(({ databases }) => databases !== null)
+    const withRoles = host.users.roles().length > 0
+    reply.map(6 + Number(withDatabases) + Number(withRoles))
     reply.bulkText('flags')
     const flags = user.flags()
     reply.set(flags.length)
@@ -33,15 +34,25 @@ export const aclGetuser = command<CommandContext>({
     const hashes = user.hashes()
     reply.array(hashes.length)
     for (const hash of hashes) reply.bulkText(hash)
-    replySelector(reply, root, withDatabases)
-    reply.bulkText('selectors')
-    reply.array(others.length)
-    for (const selector of others) {
-      reply.map(withDatabases ? 4 : 3)
-      replySelector(reply, selector, withDatabases)
-    }
+    replyPermissions(reply, user, withDatabases)
+    if (!withRoles) return
+    reply.bulkText('roles')
+    reply.array(user.roles.length)
+    for (const role of user.roles) reply.bulkText(role)
   },
 })
+
+/** Four fields, or five with the databases. */
+export function replyPermissions(reply: ReplyWriter, { own }: User, withDatabases: boolean): void {
+  const [root, ...others] = own
+  replySelector(reply, root, withDatabases)
+  reply.bulkText('selectors')
+  reply.array(others.length)
+  for (const selector of others) {
+    reply.map(withDatabases ? 4 : 3)
+    replySelector(reply, selector, withDatabases)
+  }
+}
 
 function replySelector(reply: ReplyWriter, selector: Selector, withDatabases: boolean): void {
   reply.bulkText('commands')

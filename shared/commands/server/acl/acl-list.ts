@@ -12,8 +12,8 @@ export const aclList = command<CommandContext>({
   flags: ['admin', 'noscript', 'loading', 'stale', 'sentinel'],
   route: 'any',
   run({ reply, host }) {
-    const users = host.users.all()
-    reply.array(users.length)
-    for (const user of users) reply.bulkText(user.line(false))
+    const lines = host.users.lines(false)
+    reply.array(lines.length)
+    for (const line of lines) reply.bulkText(line)
   },
 })

@@ -4,6 +4,7 @@ import { settleUsers } from '../../../acl/settle.ts'
 import { isOneWord } from '../../../acl/words.ts'
 import { command } from '../../../command/command.ts'
 import type { CommandContext } from '../../../command/context.ts'
+import type { Args } from '../../../resp/args.ts'
 
 export const aclSetuser = command<CommandContext>({
   name: 'SETUSER',
@@ -22,15 +23,20 @@ export const aclSetuser = command<CommandContext>({
     ['7.0.0', 'Rules can form selectors, and can open keys for reading or writing only.'],
   ],
   run(ctx, args) {
-    const { reply, host } = ctx
     const name = args.text(2)
-    if (!isOneWord(name)) return reply.error("ERR Usernames can't contain spaces or null characters")
-    const before = host.users.snapshot()
-    const rules = Array.from({ length: args.argc - 3 }, (_, i) => args.text(3 + i))
-    if (host.sharedUsers) return host.sharedUsers.setUser(name, rules)
-    const error = host.users.set(name, rules)
-    if (error !== null) return reply.error(`ERR ${error}`)
-    settleUsers(ctx, before)
-    reply.ok()
+    if (isOneWord(name)) applyRules(ctx, name, args)
+    else ctx.reply.error("ERR Usernames can't contain spaces or null characters")
   },
 })
+
+/** For a user, or the key of a role. */
+export function applyRules(ctx: CommandContext, name: string, args: Args): void {
+  const { reply, host } = ctx
+  const before = host.users.snapshot()
+  const rules = Array.from({ length: args.argc - 3 }, (_, i) => args.text(3 + i))
+  if (host.sharedUsers) return host.sharedUsers.setUser(name, rules)
+  const error = host.users.set(name, rules)
+  if (error !== null) return reply.error(`ERR ${error}`)
+  settleUsers(ctx, before)
+  reply.ok()
+}

@@ -10,6 +10,7 @@ import { aclGetuser } from './acl-getuser.ts'
 import { aclList } from './acl-list.ts'
 import { aclLoad } from './acl-load.ts'
 import { aclLog } from './acl-log.ts'
+import { aclDelrole, aclGetrole, aclRoles, aclSetrole } from './acl-roles.ts'
 import { aclSave } from './acl-save.ts'
 import { aclSetuser } from './acl-setuser.ts'
 import { aclUsers } from './acl-users.ts'
@@ -25,15 +26,19 @@ export const acl = command<CommandContext>({
   flags: ['sentinel'],
   subcommands: [
     aclCat,
+    aclDelrole,
     aclDeluser,
     aclDryrun,
     aclGenpass,
+    aclGetrole,
     aclGetuser,
     helpCommand({ group: 'server', since: '6.0.0', flags: ['sentinel'] }),
     aclList,
     aclLoad,
     aclLog,
+    aclRoles,
     aclSave,
+    aclSetrole,
     aclSetuser,
     aclUsers,
     aclWhoami,
