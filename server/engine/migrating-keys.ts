@@ -8,12 +8,14 @@
  * While slots are handed over to another node, all requests for them wait, reads too. Neither their keys nor
  * those of MIGRATE expire or are evicted here meanwhile: the target has them too, and would report it again.
  */
+
 import { keySlot, slotOfKey } from '../../shared/bytes/key-slot.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import { FoundKeys } from '../../shared/command/found-keys.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { requestsOfExec } from './exec-requests.ts'
 import { declaredSlot, NO_SLOT, slotOfRequest } from './request-slot.ts'
 
 const found = new FoundKeys()
@@ -60,7 +62,7 @@ export class MigratingKeys {
   /** Whether the request, or one in the queue of an EXEC, has to wait. */
   blocks(client: Client, entry: CommandEntry, args: Args): boolean {
     if (entry.name !== 'exec') return this.names(entry, args, client.db)
-    return client.queue?.some(queued => this.names(queued.entry, queued.args, client.db)) ?? false
+    return requestsOfExec(client.queue ?? [], args).some(each => this.names(each.entry, each.args, client.db))
   }
 
   private names(entry: CommandEntry, args: Args, db: number): boolean {

@@ -3,12 +3,14 @@
  * an election takes only a moment; after `quorum-timeout` they are refused, and nothing of them is applied.
  * A writer that is faster than the majority waits until that has caught up.
  */
+
 import { type Client, clientState } from '../../shared/client/client.ts'
 import { isSentinel } from '../../shared/client/peers.ts'
 import { type CommandEntry, flagBit, READS } from '../../shared/command/entry.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { QuorumCheck, Verdict } from '../engine/admission/gates.ts'
+import { requestsOfExec } from '../engine/exec-requests.ts'
 import type { Server } from '../engine/server.ts'
 import { type Commit, type CommitRule, EVERYTHING, NOTHING } from '../log/commit.ts'
 import type { Replication } from '../replication/replication.ts'
@@ -229,7 +231,7 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
       return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
     // A transaction that is aborted shows that a watched key has changed.
     let shown = client.has(clientState.dirtyCas) ? changes.latest : 0
-    for (const queued of client.queue) {
+    for (const queued of requestsOfExec(client.queue, args)) {
       if (isLoggedForSure(queued.entry.flags)) return EVERYTHING
       shown = Math.max(shown, changes.shownBy(queued.entry, queued.args))
     }

@@ -68,8 +68,8 @@ test('every command is here', async () => {
   expect(a.filter(name => !b.includes(name))).toEqual([])
 })
 
-/** Redis 7.2 added an argument to ZRANK, and Valkey 9 to CLUSTER REPLICATE and MOVE. */
-const OTHER_ARITY = ['zrank', 'zrevrank', 'cluster|replicate', 'move']
+/** Redis 7.2 added an argument to ZRANK, and Valkey 9 to CLUSTER REPLICATE, EXEC and MOVE. */
+const OTHER_ARITY = ['exec', 'zrank', 'zrevrank', 'cluster|replicate', 'move']
 
 /** Their arguments are described as in later versions: later-commands.test.ts compares them. */
 const OTHER_ARGUMENTS = ['bgsave', 'bitcount', 'bitop', 'client|kill']

@@ -39,7 +39,7 @@ export class Routes {
   /** Null if a server will refuse the request for its form, or has a command that is newer than the table. */
   find(args: Args): CommandEntry | null {
     const entry = this.table!.find(args)?.resolve(args)
-    // Even a malformed EXEC ends a transaction.
+    // Release 0.6.0 knows no conditions, but any EXEC ends a transaction.
     return entry?.takes(args.argc) || entry?.name === 'exec' ? entry : null
   }
 }
@@ -48,6 +48,11 @@ export class Routes {
 export function databaseSlotOf(entry: CommandEntry | null, db: number): number | undefined {
   if (db === 0 || entry === null || entry.route === 'node' || !usesDatabase(entry)) return undefined
   return slotOfDatabase(db)
+}
+
+/** The slot of a key in the conditions of EXEC. */
+export function slotOfCondition(exec: Args, at: number, db: number): number {
+  return db === 0 ? slotOfArgument(exec, at) : slotOfDatabase(db)
 }
 
 /**

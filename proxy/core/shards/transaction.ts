@@ -4,8 +4,10 @@
  * the old one and replays it at the new one. The client gets the servers' own replies, and a pipelined
  * transaction takes one round trip.
  */
+
 import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
+import { conditionKeys } from '../../../shared/command/exec-conditions.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import { crossSlotError, USE_DATABASE } from '../../../shared/resp/proxy-shards.ts'
@@ -13,7 +15,7 @@ import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
 import { SPAN_REMEDY } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { ANY_SLOT, databaseSlotOf, keysOf } from './routes.ts'
+import { ANY_SLOT, databaseSlotOf, keysOf, slotOfCondition } from './routes.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import { loadScripts, MULTI, type Queued, runSpanning } from './spanning.ts'
 import { ask, type ClientContext, refusal, refuse, type Task } from './task.ts'
@@ -24,6 +26,7 @@ const UNWATCH = Args.of('UNWATCH')
 /** The effect of DISCARD or UNWATCH on a leg's next connection: it watches no keys. */
 const UNWATCHED: Notable = { number: -1, kind: 'transaction', name: 'UNWATCH', words: [], at: 0 }
 const ABORT = '-EXECABORT Transaction discarded because of previous errors.\r\n'
+const SPANS_WITH_CONDITIONS = 'CROSSSLOT A transaction with conditions must have all its keys in one slot'
 /** Pipelined requests are sent in batches of about this weight (see `weightOf`). */
 const BATCH_WEIGHT = 1 << 20
 
@@ -49,8 +52,8 @@ export class Transaction {
   private place: Place | null = null
   /** The leg on which MULTI was last sent. */
   private leg: Leg | null = null
-  /** A request was refused while it was queued, so EXEC must abort. */
-  private isDoomed = false
+  /** The error of EXEC, if a request was refused while it was queued, or its conditions are in another slot. */
+  private doom: string | null = null
   /** Its keys span several slots, which `cross-shard-writes` allows. */
   private isSpanning = false
   /** The slot of the watched keys and the leg that watches them. The leg is null once the slot has moved. */
@@ -71,8 +74,8 @@ export class Transaction {
   }
 
   clear(): void {
-    this.isOpen = this.isDoomed = this.isSpanning = false
-    this.place = this.leg = this.watch = null
+    this.isOpen = this.isSpanning = false
+    this.doom = this.place = this.leg = this.watch = null
     this.queued = []
     this.bytes = this.weight = 0
   }
@@ -113,7 +116,7 @@ export class Transaction {
   /** EXEC, DISCARD or UNWATCH outside a transaction. A malformed EXEC ends a WATCH, as on a server. */
   private *answerOutside({ name }: CommandEntry, args: Args): Task {
     const { reply } = yield* ask(this.ctx, args, ANY_SLOT)
-    if (name === 'unwatch' ? !isErrorReply(reply) : name === 'exec' && args.argc > 1) {
+    if (name === 'unwatch' ? !isErrorReply(reply) : name === 'exec' && conditionKeys(args) === null) {
       this.unwatch(null)
       this.watch = null
     }
@@ -135,7 +138,7 @@ export class Transaction {
     const steps = this.takeBatch(first, args)
     const last = steps.at(-1)!
     const ends = last.entry?.name === 'exec' || last.entry?.name === 'discard'
-    const isExec = last.entry?.name === 'exec' && last.args.argc === 1
+    const isExec = last.entry?.name === 'exec' && conditionKeys(last.args) !== null
     const isOwnExec = (): boolean => isExec && this.ownResult !== null
     const replies = yield* this.send(steps, begins, isOwnExec)
     if (replies === null) return
@@ -150,7 +153,7 @@ export class Transaction {
       output.reply(reply)
       const { name } = step.entry ?? {}
       if (name === 'multi' || name === 'watch') continue
-      if (typeof reply === 'string' ? reply.startsWith('-') : isErrorReply(reply)) this.isDoomed = true
+      if (typeof reply === 'string' ? reply.startsWith('-') : isErrorReply(reply)) this.doom = ABORT
       else this.queued.push(step)
     }
     if (!ends) return void (this.isOpen || this.forget())
@@ -177,7 +180,7 @@ export class Transaction {
    * slots and `runSpanning` runs it. The server then gets DISCARD instead. Null if the server runs EXEC.
    */
   private get ownResult(): string | null {
-    if (this.isDoomed) return ABORT
+    if (this.doom !== null) return this.doom
     if (this.watch !== null && this.watch.leg !== this.leg)
       return this.ctx.state.isResp3 ? '_\r\n' : '*-1\r\n'
     return this.isSpanning ? '' : null
@@ -205,7 +208,8 @@ export class Transaction {
     const fits = this.weight <= taskMax(this.ctx.shards.host.budget) || entry?.route === 'transaction'
     if (fits) this.bytes += args.extent()
     const error = fits ? entry && this.objection(entry, args) : tooLarge('transaction')
-    this.isDoomed ||= error !== null
+    if (error !== null) this.doom = ABORT
+    else if (entry?.name === 'exec') this.placeConditions(args)
     if (error !== null) return { entry, args, own: refusal(this.ctx, error) }
     if (entry?.name.match(/^eval(_ro)?$/)) this.ctx.shards.scripts.noteEval(args)
     const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard)$/.test(entry.name)
@@ -237,6 +241,17 @@ export class Transaction {
     this.isSpanning = this.ctx.shards.spansShards && maySpan
     if (this.isSpanning) return null
     return apartError(this.place!, other) + (maySpan ? SPAN_REMEDY : '')
+  }
+
+  /** Like watched keys, they keep a transaction in one slot. */
+  private placeConditions(exec: Args): void {
+    const { db } = this.ctx.state
+    for (const at of conditionKeys(exec) ?? []) {
+      const place = { db, slot: slotOfCondition(exec, at, db), key: exec.text(at) }
+      this.place ??= place
+      if (place.slot !== this.place.slot) this.doom ??= refusal(this.ctx, apartError(this.place, place))
+      else if (this.isSpanning) this.doom ??= refusal(this.ctx, SPANS_WITH_CONDITIONS)
+    }
   }
 
   private placesOf(entry: CommandEntry, args: Args): Place[] {

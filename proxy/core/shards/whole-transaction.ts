@@ -3,12 +3,14 @@
  * pipelined like a single request: its EXEC is the call in the output's queue. The earlier replies are kept
  * until that one's arrives, so after a redirect all of it can begin anew at another shard.
  */
+
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { conditionKeys } from '../../../shared/command/exec-conditions.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { Call, isErrorReply, type Prelude } from './call.ts'
 import type { Leg } from './leg.ts'
 import type { Legs } from './legs.ts'
-import { commonSlotOf, databaseSlotOf } from './routes.ts'
+import { commonSlotOf, databaseSlotOf, slotOfCondition } from './routes.ts'
 import type { ClientContext } from './task.ts'
 
 /** A larger one takes long enough for a round trip of its own. */
@@ -35,7 +37,8 @@ export class WholeTransaction implements Prelude {
     let bytes = 0
     for (let args = input.peek(); args !== null && requests.length < REQUESTS_MAX; args = input.peek()) {
       const entry = shards.routes.find(args)
-      if (entry?.name === 'exec' && args.argc === 1 && slot >= 0) {
+      const isInSlot = (at: number): boolean => slotOfCondition(args, at, state.db) === slot
+      if (entry?.name === 'exec' && slot >= 0 && conditionKeys(args)?.every(isInSlot)) {
         requests.push(input.take())
         return new WholeTransaction(requests, slot)
       }

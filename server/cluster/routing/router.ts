@@ -9,6 +9,7 @@ import { routedCursor, slotOfArgument, usesDatabase } from '../../../shared/comm
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError, USE_DATABASE, undeclaredKeyError } from '../../../shared/resp/proxy-shards.ts'
+import { requestsOfExec } from '../../engine/exec-requests.ts'
 import {
   CROSS_SLOT,
   declaredSlot,
@@ -67,7 +68,8 @@ export class SlotRouter implements Router {
     this.slot = NO_SLOT
     if (client.has(master)) return null
     if (client.has(multi) && changesDatabase(client, entry, args)) return `ERR ${FIXED_DATABASE}`
-    const requests = (entry.name === 'exec' ? client.queue : null) ?? [{ entry, args }]
+    const requests =
+      entry.name === 'exec' && client.queue !== null ? requestsOfExec(client.queue, args) : [{ entry, args }]
     const { topology } = this
     let slot = NO_SLOT
     for (const request of requests) {

@@ -4,9 +4,11 @@
  * writes if any queued command writes, and it needs complete data, or a loaded data set, if any queued
  * command does.
  */
+
 import type { Client, Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { requestsOfExec } from '../exec-requests.ts'
 
 /** Beside `may_replicate`: the request logs only users, settings or scripts, and changes no key. */
 export const LEAVES_KEYS: number = 1 << 28
@@ -24,7 +26,7 @@ export type OwnDemands = (entry: CommandEntry, args: Args) => number
 /** The demands of a request: `own` for a plain one; for EXEC those of the whole queue. */
 export function demandsOf(client: Client, entry: CommandEntry, args: Args, own: OwnDemands): number {
   return entry.name === 'exec' && client.queue !== null
-    ? demandsOfAll(entry.flags, client.queue, own)
+    ? demandsOfAll(entry.flags, requestsOfExec(client.queue, args), own)
     : own(entry, args)
 }
 

@@ -17,10 +17,13 @@ export function refuse(
     if (monitors.size > 0) monitors.feed(client, entry, args)
     endTransaction(server, client)
     // A client finds the way to the right server by the error's first word.
-    if (!/^(REDIRECT|MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /.test(error))
-      error = `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`
+    if (!/^(REDIRECT|MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /.test(error)) error = abortedBy(error)
   } else if (client.has(clientState.multi)) client.set(clientState.dirtyExec)
   if (entry !== null) entry.rejected++
   server.reply.error(error)
   server.stats.error(error)
+}
+
+export function abortedBy(error: string): string {
+  return `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`
 }
