@@ -1,4 +1,6 @@
-/** To routing, permissions and admission, the conditions of EXEC are one more request in its queue: a read. */
+/**
+ * To routing, permissions and admission, the conditions of EXEC are one more request in its queue: a read.
+ */
 import type { Queued } from '../../shared/client/client.ts'
 import { manyKeys } from '../../shared/command/command.ts'
 import { CommandEntry } from '../../shared/command/entry.ts'

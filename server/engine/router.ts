@@ -17,7 +17,7 @@ export interface Router {
   /** The first slot from this one on that is not ours and at rest; 16,384 if there is none. */
   endOfRun(slot: number): number
   /** Runs a read of all keys. For a proxy it leaves out those of other shards' slots. */
-  readOwnSlots<T>(client: Client, read: () => T): T
+  readOwnSlots(client: Client, read: () => void): void
   /** The error for a command that a script calls, without its code; or null. */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
 }

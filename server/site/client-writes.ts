@@ -137,7 +137,9 @@ function commandFor(change: Change): Words | null {
       if (fact === undefined) return null
       if (kind === 'setting') return ['CONFIG', 'SET', name, fact]
       const [what, own] = headOf(name)
-      return fact === '' ? ['ACL', `DEL${what.toUpperCase()}`, own] : requestToSet(name, JSON.parse(fact))
+      return fact === ''
+        ? ['ACL', what === 'role' ? 'DELROLE' : 'DELUSER', own]
+        : requestToSet(name, JSON.parse(fact))
     }
     default:
       return null

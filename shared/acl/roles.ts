@@ -28,7 +28,7 @@ export function keyOfLine([kind, name = '']: readonly string[]): string {
 /** The request that gives a user or role exactly these rules. */
 export function requestToSet(key: string, rules: readonly string[]): string[] {
   const [kind, name] = headOf(key)
-  return ['ACL', `SET${kind.toUpperCase()}`, name, 'reset', ...rules]
+  return ['ACL', kind === 'role' ? 'SETROLE' : 'SETUSER', name, 'reset', ...rules]
 }
 
 /** Why a configuration file or the rule `role=` could not name such a role; or null. */

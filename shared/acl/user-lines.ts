@@ -1,6 +1,6 @@
 /**
- * Parses the lines of an ACL file: `user <name> <rules>`, `role <name> <rules>`, a comment as in Redis 8.8, or nothing. Reports
- * all errors together, so that they can be corrected at once.
+ * Parses the lines of an ACL file: `user <name> <rules>`, `role <name> <rules>`, a comment as in Redis 8.8,
+ * or nothing. Reports all errors together, so that they can be corrected at once.
  */
 import { trim } from '../bytes/ascii.ts'
 import { saysNothing } from '../config/edited-text.ts'

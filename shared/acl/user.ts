@@ -241,8 +241,8 @@ export class User {
   }
 
   /**
-   * The user as a line of an ACL file; unless `exact`, of ACL LIST (see `Selector.describeKeys`). One shard may
-   * have deleted a role while another assigned it. A file that named such a role would not load.
+   * The user as a line of an ACL file; unless `exact`, of ACL LIST (see `Selector.describeKeys`). One shard
+   * may have deleted a role while another assigned it. A file that named such a role would not load.
    */
   line(exact = true): string {
     const existing = this.found.map(({ name }) => headOf(name)[1])

@@ -1,6 +1,6 @@
 /**
- * The users and roles of a process. A changed user is replaced as a whole, after all its new rules were parsed, so a
- * half-applied change is never visible.
+ * The users and roles of a process. A changed user is replaced as a whole, after all its new rules were
+ * parsed, so a half-applied change is never visible.
  */
 import type { CommandTable } from '../command/table.ts'
 import { AclLog } from './acl-log.ts'
@@ -72,7 +72,10 @@ export class Users {
     return this.byName
   }
 
-  /** Creates or changes a user or role. Returns null, or an error text without its code; then nothing has changed. */
+  /**
+   * Creates or changes a user or role. Returns null, or an error text without its code; then nothing has
+   * changed.
+   */
   set(name: string, words: readonly string[]): string | null {
     const user = this.edit(name, words)
     if (typeof user === 'string') return user
@@ -140,7 +143,9 @@ export class Users {
     return user
   }
 
-  /** Returns why a line of a configuration is invalid, or null. Its first word is the name, or a role's key. */
+  /**
+   * Returns why a line of a configuration is invalid, or null. Its first word is the name, or a role's key.
+   */
   refusal(line: readonly string[]): string | null {
     const user = this.read(line)
     return typeof user === 'string' ? user : null
@@ -180,8 +185,8 @@ export class Users {
 
 /** The same map if every user has its roles as they are there. */
 export function linkRoles(all: ReadonlyMap<string, User>): ReadonlyMap<string, User> {
-  const changed = [...all.values()].map(user => user.linked(all)).filter(user => user !== all.get(user.name))
-  return changed.length === 0 ? all : new Map([...all, ...changed.map(user => [user.name, user] as const)])
+  const linked = [...all].map(([key, user]) => [key, user.linked(all)] as const)
+  return linked.every(([key, user]) => user === all.get(key)) ? all : new Map(linked)
 }
 
 function refuseName(key: string): string | null {

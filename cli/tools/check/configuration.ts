@@ -88,7 +88,7 @@ export function checkUsers(lines: [line: string, place: string][], program: Prog
   const users = new Users(commandsOf(program))
   const seen = new Set<string>()
   // Each line is judged by itself, so the roles that it may name are declared after it.
-  const roles = new Set(lines.flatMap(([line]) => /^[ \t]*role[ \t]+([^\s,"'\\]+)/.exec(line)?.[1] ?? []))
+  const roles = new Set(lines.flatMap(([line]) => /^[ \t]*role[ \t]+([^ \t\r,"'\\]+)/.exec(line)?.[1] ?? []))
   const declarations = [...roles].map(name => `\nrole ${name}`).join('')
   for (const [line, place] of lines) {
     const [, kind, name] = /^[ \t]*(user|role)[ \t]+([^ \t\r]+)/.exec(line) ?? []

@@ -57,9 +57,9 @@ export class Subscriptions {
   }
 
   /**
-   * Whether a request changes subscriptions only at the shard of slot 0, and so needs no task. A task would wait
-   * for the reply before it. Clients such as Celery subscribe without waiting, and meanwhile cause the message
-   * on another connection.
+   * Whether a request changes subscriptions only at the shard of slot 0, and so needs no task. A task would
+   * wait for the reply before it. Clients such as Celery subscribe without waiting, and meanwhile cause the
+   * message on another connection.
    */
   isPlainChange(entry: CommandEntry | null, args: Args): boolean {
     if (entry?.route !== 'subscription' || /^s(un)?subscribe$/.test(entry.name)) return false

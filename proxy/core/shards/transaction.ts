@@ -52,7 +52,9 @@ export class Transaction {
   private place: Place | null = null
   /** The leg on which MULTI was last sent. */
   private leg: Leg | null = null
-  /** The error of EXEC, if a request was refused while it was queued, or its conditions are in another slot. */
+  /**
+   * The error of EXEC, if a request was refused while it was queued, or its conditions are in another slot.
+   */
   private doom: string | null = null
   /** Its keys span several slots, which `cross-shard-writes` allows. */
   private isSpanning = false

@@ -1,9 +1,9 @@
 /**
  * Pub/sub on the bus. A message that is published at the primary of its slot (slot 0 for a plain channel) is
- * *kept*: it is in that shard's log, from which the subscribers of proxies get it. That of a proxy's script or
- * transaction at another shard is *relayed* into that log (`outbox.ts`). Any other message *crosses*: it
- * reaches them only by the bus, without acknowledgement. So a subscriber survives a failure only if no message
- * of its slots has crossed since it subscribed. Clients of other nodes get all by the bus.
+ * *kept*: it is in that shard's log, from which the subscribers of proxies get it. That of a proxy's script
+ * or transaction at another shard is *relayed* into that log (`outbox.ts`). Any other message *crosses*: it
+ * reaches them only by the bus, without acknowledgement. So a subscriber survives a failure only if no
+ * message of its slots has crossed since it subscribed. Clients of other nodes get all by the bus.
  */
 import { SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
 import { copyOf, latin1 } from '../../../shared/bytes/text.ts'

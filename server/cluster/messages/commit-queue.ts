@@ -24,7 +24,9 @@ export class CommitQueue {
     return this.waiting.length === 0
   }
 
-  /** `send` is never called if the shard's primary changes first, because a repeated request calls it then. */
+  /**
+   * `send` is never called if the shard's primary changes first, because a repeated request calls it then.
+   */
   add(send: () => void): void {
     const { propagation, proxyLinks } = this.engine
     this.waiting.push({ send, historyId: proxyLinks.reign.historyId(), offset: Number.POSITIVE_INFINITY })

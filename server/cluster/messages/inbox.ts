@@ -64,7 +64,9 @@ export class Inbox {
     this.receipts.add(() => cluster.relay(sender, 'receipt', last, new Uint8Array()))
   }
 
-  /** False if it is given up. The shard that had slot 0 before may have delivered one that was meant for it. */
+  /**
+   * False if it is given up. The shard that had slot 0 before may have delivered one that was meant for it.
+   */
   private publish(value: Args | null, oldestMs: number): boolean {
     const { messageLog, parts, pubsub, replicationLog } = this.server
     if (value?.argc !== 4 || value.integer(1) < oldestMs) return false

@@ -1,6 +1,6 @@
 /**
- * A proxy's script or transaction may publish at another shard than that of slot 0, where the subscribers are.
- * Such a message is an entry of this shard's metadata until the other has logged it (`inbox.ts`), so it
+ * A proxy's script or transaction may publish at another shard than that of slot 0, where the subscribers
+ * are. Such a message is an entry of this shard's metadata until the other has logged it (`inbox.ts`), so it
  * survives a failover on either side.
  *
  * An entry's name is `<series> <number>`. Each leader draws a new series, so no name is used twice, even if a

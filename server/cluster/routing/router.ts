@@ -148,7 +148,7 @@ export class SlotRouter implements Router {
   }
 
   /** A MIGRATE that has failed leaves copies at its target, until `holdfast cluster fix` removes them. */
-  readOwnSlots<T>(client: Client, read: () => T): T {
+  readOwnSlots(client: Client, read: () => void): void {
     if (!client.link?.isRouted) return read()
     const { keyspace } = this.server
     const { slots } = keyspace
@@ -159,7 +159,7 @@ export class SlotRouter implements Router {
     }
     for (const slot of foreign) slots.setHidden(slot, true)
     try {
-      return read()
+      read()
     } finally {
       for (const slot of foreign) slots.setHidden(slot, false)
     }

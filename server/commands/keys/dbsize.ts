@@ -14,6 +14,6 @@ export const dbsize = command<ServerContext>({
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
   run(ctx) {
-    ctx.reply.integer(readOwnSlots(ctx, () => ctx.db.table.shown))
+    readOwnSlots(ctx, () => ctx.reply.integer(ctx.db.table.shown))
   },
 })

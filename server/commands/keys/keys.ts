@@ -41,8 +41,9 @@ export const keys = command<ServerContext>({
 })
 
 /** See `Router.readOwnSlots`. */
-export function readOwnSlots<T>({ client, server }: ServerContext, read: () => T): T {
-  return server.router === null ? read() : server.router.readOwnSlots(client, read)
+export function readOwnSlots({ client, server }: ServerContext, read: () => void): void {
+  if (server.router === null) read()
+  else server.router.readOwnSlots(client, read)
 }
 
 /** Tests whether the client may learn the name of a record. Null for all. */

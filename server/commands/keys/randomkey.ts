@@ -14,18 +14,18 @@ export const randomkey = command<ServerContext>({
   route: 'slots:random',
   categories: ['@keyspace'],
   tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
-  run(ctx) {
-    const isVisible = visibleRecords(ctx)
-    const ref = readOwnSlots(ctx, () =>
-      isVisible === null ? randomKey(ctx) : randomKeyAmong(ctx, isVisible),
-    )
-    const { records } = ctx.db
-    if (ref === null) return ctx.reply.error(TOO_RARE)
-    if (ref === 0) return ctx.reply.null()
-    records.load(ref)
-    ctx.reply.bulk(records.bytes, records.keyAt, records.keyLength)
-  },
+  run: ctx => readOwnSlots(ctx, () => replyRandomKey(ctx)),
 })
+
+function replyRandomKey(ctx: ServerContext): void {
+  const isVisible = visibleRecords(ctx)
+  const ref = isVisible === null ? randomKey(ctx) : randomKeyAmong(ctx, isVisible)
+  const { records } = ctx.db
+  if (ref === null) return ctx.reply.error(TOO_RARE)
+  if (ref === 0) return ctx.reply.null()
+  records.load(ref)
+  ctx.reply.bulk(records.bytes, records.keyAt, records.keyLength)
+}
 
 /** How many expired keys are skipped before one is returned: a replica may not delete them. */
 const TRIES = 100

@@ -21,11 +21,11 @@ export const exec = command<ServerContext>({
   group: 'transactions',
   since: '1.2.0',
   arity: -1,
-  summary:
-    'Runs the requests queued since MULTI as one step, unless a watched key has changed or a condition fails.',
+  summary: 'Runs the requests queued since MULTI as one step, unless WATCH or a condition prevents that.',
   complexity: 'The sum over the queued requests and the conditions.',
   syntax:
-    'condition=[ifeq=IFEQ (key:string value)|ifne=IFNE (key:string value)|NX nx:string|XX xx:string]@9.2.0...',
+    'condition=[ifeq=IFEQ (key:string value)|ifne=IFNE (key:string value)|' +
+    'NX nx:string|XX xx:string]@9.2.0...',
   flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
   route: 'transaction',
   history: [['9.2.0', 'Takes conditions.']],

@@ -78,7 +78,7 @@ export const rules: Rule[] = [
     'a subscriber is closed if it may have missed a message',
     ['simulation/shard-proxy/messages.test.ts', 'when a shard whose messages it has had is gone'],
     /expected \[ '1' \]/,
-    ['server/cluster/routing/lost-messages.ts', 'isLost ||= hasChanged', ''],
+    ['server/cluster/messages/lost-messages.ts', 'isLost ||= hasChanged', ''],
   ),
   mend('a value that was read before its slot moved does not stay in a cache', /expected '! _' to be/, [
     DISPATCHER,
