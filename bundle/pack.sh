@@ -19,5 +19,7 @@ commit=$(git --git-dir=.git rev-parse --short=8 HEAD 2>/dev/null) || commit=
 cd "$draft"
 tar -xf files.tar
 [ -z "$commit" ] || (cd dist && npm pkg set commit="$commit" --loglevel=error)
+# npm's trusted publishing compares this with the repository whose workflow publishes.
+[ -z "${REPOSITORY-}" ] || npm pkg set repository.type=git repository.url="$REPOSITORY" --loglevel=error
 npm pkg delete scripts devDependencies --loglevel=error
 npm pack --loglevel=error --pack-destination "$1"

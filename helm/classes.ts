@@ -121,6 +121,7 @@ const LIVE = {
 const ROLLING = {
   commonLabels: MAP,
   listen: '0.0.0.0',
+  logFormat: 'json',
   ...below(['image'], { repository: 'other', tag: 'other', digest: `sha256:${'a'.repeat(64)}` }),
   ...below(['image'], { pullPolicy: 'Always', pullSecrets: ['registry'] }),
   ...below(['auth'], { secretKey: 'other', usersSecret: 'users' }),

@@ -22,7 +22,15 @@ jobs:
         with:
           persist-credentials: false
       - uses: azure/setup-helm@v4
+      - name: Compare each bundled Node with the Node project's release
+        run: |
+          packages=$(node -p 'Object.entries(require("./package.json").optionalDependencies).map(each => each.join("@")).join(" ")')
+          for package in $packages; do
+            bundle/verify-node.sh "$RUNNER_TEMP/$(npm pack "$package" --loglevel=error --pack-destination "$RUNNER_TEMP")"
+          done
       - name: Build the package and the chart
+        env:
+          REPOSITORY: git+${{ github.server_url }}/${{ github.repository }}.git
         run: |
           : "${REGISTRY:?Set this variable of the repository.}"
           version=$(node -p 'require("./package.json").version')
@@ -74,12 +82,15 @@ jobs:
           platforms: linux/amd64,linux/arm64
           tags: ${{ env.IMAGE }}:${{ env.VERSION }}
           push: true
+      # Attestations fail in a private repository, except with GitHub Enterprise Cloud.
       - uses: actions/attest-build-provenance@v3
+        if: ${{ !github.event.repository.private }}
         with:
           subject-name: ${{ env.IMAGE }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
       - uses: actions/attest-build-provenance@v3
+        if: ${{ !github.event.repository.private }}
         with:
           subject-path: release/*.tgz
       - run: helm push "release/holdfast-chart-$VERSION.tgz" "oci://$REGISTRY/charts"
@@ -89,19 +100,20 @@ jobs:
           DIGEST: ${{ steps.image.outputs.digest }}
         run: gh release create "v$VERSION" release/* --verify-tag --notes "The image is $IMAGE@$DIGEST."
 
+  # npm trusts this workflow's identity, so there is no token.
   npm:
     needs: publish
+    if: vars.NPM_PUBLISH == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 10
+    permissions:
+      id-token: write
     steps:
       - uses: actions/download-artifact@v5
         with:
           name: release
-      - name: Publish the package
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          [ -n "$NPM_TOKEN" ] || { echo '::notice::Without NPM_TOKEN, the package is only in the release.'; exit 0; }
-          registry=$(npm config get registry)
-          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >>~/.npmrc
-          npm publish "./holdfast-${GITHUB_REF_NAME#v}.tgz"
+      # Trusted publishing needs npm 11.5.1 or later.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+      - run: npm publish "./holdfast-${GITHUB_REF_NAME#v}.tgz"

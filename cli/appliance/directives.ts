@@ -23,7 +23,7 @@ import { Access, type Line, sharedKeyOf, topicOf } from './access.ts'
 import { markEdited, PRIVATE, writeLines } from './edit-config.ts'
 import { BACKUPS, type Layout, type Node } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
-import { isProxyWish } from './proxy-wishes.ts'
+import { isOfLog, isProxyWish } from './proxy-wishes.ts'
 import { setStaleLogAside } from './stale-log.ts'
 
 export interface DirectiveFlags {
@@ -160,7 +160,7 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
       writeLines(node, [['save', '']])
   for (const node of nodes.filter(({ kind }) => kind === 'sentinel'))
     for (const line of [...(fresh.includes(node) ? inherited : []), ...lines])
-      if (isOfJournal(line[0]!)) writeLines(node, [line])
+      if (isOfJournal(line[0]!) || isOfLog(line)) writeLines(node, [line])
   if (lines.length === 0) return
   for (const node of servers) {
     setStaleLogAside(new Access(node), lines)

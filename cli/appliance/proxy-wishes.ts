@@ -10,6 +10,11 @@ export function isProxyWish([name = '']: Line): boolean {
   return isOfShardProxy(name)
 }
 
+/** These are for servers, sentinels and the proxy. */
+export function isOfLog([name]: Line): boolean {
+  return name === 'log-format' || name === 'loglevel'
+}
+
 /** @throws Mistake unless there is such a proxy, and it would take the lines that are meant for it */
 export function checkProxyWishes(lines: readonly Line[], hasShardProxy: boolean): void {
   for (const line of lines.filter(isProxyWish)) {

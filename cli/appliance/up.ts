@@ -60,7 +60,7 @@ import {
 } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
-import { checkProxyWishes, isProxyWish } from './proxy-wishes.ts'
+import { checkProxyWishes, isOfLog, isProxyWish } from './proxy-wishes.ts'
 import { describeMode } from './quorum-writes.ts'
 import { needsResize, noteWish, unfinishedShards } from './resize.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
@@ -119,7 +119,8 @@ export async function up(given: Given, words: Words): Promise<void> {
 
   const logins = givenLogins(given)
   const last = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
-  if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, directives.filter(isProxyWish))
+  const forProxy = directives.filter(line => isProxyWish(line) || isOfLog(line))
+  if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, forProxy)
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
   let stopped: Promise<void> | undefined

@@ -17,6 +17,8 @@ clusterDomain: cluster.local
 listen: "* -::*"
 # -- Name under which the sentinels watch the primary, and by which clients ask for it.
 primaryName: mymaster
+# -- The format in which servers, sentinels and proxies log: `legacy` (that of Redis), `logfmt` or `json`.
+logFormat: legacy
 # -- The `deployment-id`; empty: `<fullname>.<namespace>`. A release cannot change this.
 deploymentId: ""
 # -- Makes a new release [a cache](../../docs/cache.md): it evicts, its servers have no volumes, and it comes back by

@@ -88,6 +88,9 @@ bind: {{ quote .Values.listen }}
 control-bind: {{ quote .Values.listen }}
 control-port: "{{ int $proxy.controlPort }}"
 tcp-backlog: "4096"
+{{- if ne .Values.logFormat "legacy" }}
+log-format: {{ .Values.logFormat }}
+{{- end }}
 {{- with int $proxy.maxclients }}
 maxclients: "{{ . }}"
 {{- end }}

@@ -29,5 +29,8 @@ data:
     {{- if .Values.sentinel.anonymousDiscovery }}
     anonymous-discovery yes
     {{- end }}
+    {{- if ne .Values.logFormat "legacy" }}
+    log-format {{ .Values.logFormat }}
+    {{- end }}
     {{- include "holdfast.directives" .Values.sentinel.config | nindent 4 }}
 {{- end }}

@@ -84,4 +84,7 @@ data:
     {{- if not .Values.cluster.enabled }}
     shutdown-successor {{ include "holdfast.firstServer" . }}
     {{- end }}
+    {{- if ne .Values.logFormat "legacy" }}
+    log-format {{ .Values.logFormat }}
+    {{- end }}
     {{- include "holdfast.directives" .Values.server.config | nindent 4 }}

@@ -75,6 +75,14 @@ test('the same line takes nothing back, and a new one evicts nothing', async () 
   expect((await holdfast('status', '--data', 'again')).out).toMatch(/primary .* 1 key.*quorum writes fsync/s)
 })
 
+test('one flag gives JSON logs to servers, sentinels and the proxy', async () => {
+  await up('json', ['-p', await freePorts(3), '-s', await freePorts(3), '--set', 'log-format=json', ...QUICK])
+  for (const node of ['server-1', 'sentinel-1', 'proxy']) {
+    const [first] = readFileSync(join(directory, 'json', node, 'log'), 'utf8').split('\n')
+    expect(JSON.parse(first!)).toHaveProperty('msg')
+  }
+})
+
 async function interruptRotation(mode: string): Promise<void> {
   const [port, sentinel, data] = [await freePorts(3), await freePorts(3), `rotated-${mode}`]
   const ports = [0, 1, 2].flatMap(n => [port + n, sentinel + n])

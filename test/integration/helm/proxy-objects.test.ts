@@ -97,3 +97,16 @@ test('templates in extraObjects see what auto stands for', () => {
   const extraObjects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' }, data }]
   expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'true,receipt,1013Mi' })
 })
+
+test('one value sets the format of the logs of servers, sentinels and proxies', () => {
+  const logging = (values: Values) =>
+    render(values)
+      .filter(each => /log-format( |",")json/.test(JSON.stringify(each)))
+      .map(({ metadata }) => metadata.name)
+  expect(logging({})).toEqual([])
+  expect(logging({ logFormat: 'json' }).sort()).toEqual([
+    'holdfast-proxy',
+    'holdfast-sentinel',
+    'holdfast-server',
+  ])
+})
