@@ -47,11 +47,10 @@ export class Outbox {
     this.uncommitted = new CommitQueue(engine)
   }
 
-  /** The primary of slot 0, unless it is Redis, Valkey or release 0.6.0, which have no inbox. */
+  /** The primary of slot 0, unless it is known to be Redis, Valkey or release 0.6.0, which have no inbox. */
   private get home(): GossipNode | null {
-    const { topology } = this.cluster
-    const owner = topology.owner(0)
-    return owner === topology.myself || owner?.claim?.wallMs !== undefined ? owner : null
+    const owner = this.cluster.topology.owner(0)
+    return owner?.claim && owner.claim.wallMs === undefined ? null : owner
   }
 
   private get wallMs(): string {
@@ -94,6 +93,8 @@ export class Outbox {
   private send(): void {
     const { cluster, home, queue, sent } = this
     if (home === null || queue.length === 0) return
+    // After a restart, it is not known yet what that node is.
+    if (home.claim === null && home !== cluster.topology.myself) return
     const link = home.outbound
     if (sent?.link === link && cluster.now() < sent.resendAt) return
     let [bytes, count] = [0, 0]

@@ -30,6 +30,11 @@ export const rules: Rule[] = [
     /expected \[ 'old other news' \]/,
     ['proxy/core/shards/router.ts', 'isPlain ? this.takeSubscription(args)', 'false ? true'],
   ),
+  relayRule('a home that is not heard yet may have an inbox', 'from the shard of slot 0', /missed-messages/, [
+    OUTBOX,
+    'owner?.claim && owner.claim.wallMs === undefined',
+    'owner?.claim?.wallMs === undefined',
+  ]),
   relayRule('a new leader takes over the outbox', 'what its primary had yet to send', /expected \[ '3' \]/, [
     OUTBOX,
     'for (const entry of inherited) this.enqueue(entry)',

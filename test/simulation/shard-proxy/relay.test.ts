@@ -100,6 +100,20 @@ test('a subscription that waits for a failover gets what is published meanwhile'
   expect([...outcome(it, subscriber), heard(late)]).toEqual(['1', 'news 1'])
 })
 
+test('a primary that has restarted relays before it has heard from the shard of slot 0', () => {
+  const { it, publisher, scene, subscriber, world } = begin()
+  const [home, primary] = [scene.owner(A)!, scene.owner(C)!]
+  const release = delay(it, (from, to) => from === home.host && to === primary.host)
+  primary.kill()
+  primary.boot()
+  publisher.ask(`${SCRIPT} 1`)
+  expect(scene.owner(C)).toBe(primary)
+  release()
+  world.run(500)
+  fail(it, A)
+  expect(outcome(it, subscriber)).toEqual(['1'])
+})
+
 test('a subscription does not wait for the replies to earlier ones', () => {
   const { it, connect, proxy, publisher, scene, world } = begin()
   const client = connect('SUBSCRIBE old')
