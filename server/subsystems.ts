@@ -91,6 +91,7 @@ export interface LazyCode {
     countCommand: Run
   }
   debug(): { runDebug: Run }
+  fieldsets(): Record<'discard' | 'discardAll' | 'importHash' | 'prepare', Run>
   functions(): Record<
     'deleteLibrary' | 'flushLibraries' | 'listLibraries' | 'loadLibrary' | 'replyStats' | 'restoreLibraries',
     Run
@@ -100,6 +101,7 @@ export interface LazyCode {
   json(): { readonly parsePath: typeof parsePath }
   lcs(): { replyCommon: Run }
   migrations(): { readonly Migrations: typeof Migrations }
+  moves(): Record<'runBzmove' | 'runZmove' | 'runZmovemember', Run>
   readonly posix: LoadPosix
   sites(): ReturnType<LoadSite> & {
     runSite(ctx: NodeContext, name: string, args: Args): void

@@ -9,7 +9,9 @@ import type { Notable } from './notable.ts'
 const SCRIPTS_MAX = 256
 const SCRIPT_BYTES_MAX = 1 << 20
 const SWITCHES = ['SETNAME', 'NO-EVICT', 'NO-TOUCH', 'QUORUM', 'IMPORT-SOURCE']
-const BEYOND_HANDSHAKE = ['AUTH', 'HELLO', 'SELECT', 'WATCH']
+const BEYOND_HANDSHAKE = ['AUTH', 'HELLO', 'SELECT', 'WATCH', 'HIMPORT']
+/** Precedes the name of a fieldset among the settings. */
+const FIELDSET = 'HIMPORT '
 const SURVIVES_RESET = /^(LIB-|CAPA)/
 
 export class ClientState {
@@ -113,6 +115,7 @@ export class ClientState {
     else if (name === 'AUTH') this.logIn(words)
     else if (name === 'HELLO') this.hello(words)
     else if (name === 'CLIENT') this.client(request)
+    else if (name === 'HIMPORT') this.himport(words)
     else if (name === 'RESET') this.reset()
     else if (kind === 'setting') this.settings.set(name === 'READWRITE' ? 'READONLY' : name, words)
     else if (name.endsWith('WATCH')) this.isWatching = name === 'WATCH'
@@ -186,6 +189,15 @@ export class ClientState {
     else if (sub === 'CACHING') this.caching = request
     else if (sub === 'TRACKING' && first === 'OFF') this.tracking.clear()
     else if (sub === 'TRACKING') this.track(words)
+  }
+
+  private himport(words: readonly string[]): void {
+    const { settings } = this
+    const sub = keywordOf(words[1]!)
+    if (sub === 'PREPARE') settings.set(FIELDSET + words[2]!, words)
+    else if (sub === 'DISCARD') settings.delete(FIELDSET + words[2]!)
+    else if (sub === 'DISCARDALL')
+      for (const name of settings.keys()) if (name.startsWith(FIELDSET)) settings.delete(name)
   }
 
   /** As on the server, the last options count, and prefixes add up. */

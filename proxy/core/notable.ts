@@ -29,11 +29,12 @@ export interface Notable {
 }
 
 const NAMES: Record<Kind, string> = {
-  setting: 'AUTH HELLO SELECT CLIENT RESET READONLY READWRITE',
+  setting: 'AUTH HELLO SELECT CLIENT RESET READONLY READWRITE HIMPORT',
   subscription: 'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
   transaction: 'MULTI EXEC DISCARD WATCH UNWATCH',
   blocking:
-    'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD XREADGROUP WAIT WAITAOF',
+    'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP BZMOVE ' +
+    'XREAD XREADGROUP WAIT WAITAOF',
   script: 'EVAL EVAL_RO SCRIPT',
   scan: 'SCAN SSCAN HSCAN ZSCAN',
   quit: 'QUIT',
@@ -57,6 +58,7 @@ function sketch(buf: Uint8Array, at: number, length: number): number {
 export function kindOf(args: Args): Kind | undefined {
   if (CANDIDATES[sketch(args.buf, args.off[0]!, args.len[0]!)] === 0) return undefined
   const name = args.keyword(0)
+  if (name === 'HIMPORT' && (args.argc === 1 || args.is(1, 'SET'))) return undefined
   if (name === 'CLIENT' && silencesReplies(args)) return 'opaque'
   if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SLOTS')) return 'setting'
@@ -101,6 +103,7 @@ export function timeoutMsOf({ name, words }: Notable): number {
 function placeOfTimeout(name: string, words: readonly string[]): number {
   if (name.endsWith('MPOP')) return 1
   if (name.startsWith('BLMOVE')) return 5
+  if (name === 'BZMOVE') return 4
   if (!name.startsWith('XREAD')) return words.length - 1
   for (let i = 1; i < words.length && keywordOf(words[i]!) !== 'STREAMS'; i++) {
     if (keywordOf(words[i]!) === 'BLOCK') return i + 1

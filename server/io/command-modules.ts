@@ -5,6 +5,7 @@ import type * as Arrays from '../commands/array/queries.ts'
 import type * as Cluster from '../commands/cluster/code.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Geo from '../commands/geo/search.ts'
+import type * as Fieldsets from '../commands/hash/fieldsets.ts'
 import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Rare from '../commands/rare.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
@@ -12,6 +13,7 @@ import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
 import type * as Combine from '../commands/sorted-set/combine.ts'
+import type * as Moves from '../commands/sorted-set/move-members.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
 import type * as ReadLimits from '../commands/stream/read-limits.ts'
 import type * as Xnack from '../commands/stream/xnack-code.ts'
@@ -41,6 +43,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
   ),
+  fieldsets: lazyModule<typeof Fieldsets>(() =>
+    createRequire(import.meta.url)('../commands/hash/fieldsets.ts'),
+  ),
   functions: lazyModule<typeof Functions>(() =>
     createRequire(import.meta.url)('../commands/scripting/function-code.ts'),
   ),
@@ -54,6 +59,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
     createRequire(import.meta.url)('../commands/server/memory/reply-stats.ts'),
   ),
   migrations: lazyModule<typeof Migrate>(() => createRequire(import.meta.url)('../migration/migrations.ts')),
+  moves: lazyModule<typeof Moves>(() =>
+    createRequire(import.meta.url)('../commands/sorted-set/move-members.ts'),
+  ),
   posix: lazyModule<typeof Posix>(() =>
     createRequire(import.meta.url)('../values/array/posix-expression.ts'),
   ),

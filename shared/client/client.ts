@@ -9,6 +9,7 @@ import type { Transport } from '../ports/transport.ts'
 import type { Args } from '../resp/args.ts'
 import { RequestParser } from '../resp/request-parser.ts'
 import type { TrackingMode } from '../tracking/tracking-mode.ts'
+import type { Fieldset } from './fieldsets.ts'
 import { HeldShares, type Share } from './shares.ts'
 
 /** Bits of `Client.state`; zero means that requests may take the short path. */
@@ -218,6 +219,7 @@ export class Client {
   channels: Set<string> | null
   patterns: Set<string> | null
   shardChannels: Set<string> | null
+  fieldsets: Map<string, Fieldset> | null
   /** How the client is informed of changed keys (CLIENT TRACKING); null when it is not. */
   tracking: TrackingMode | null
   /** Used by replication for its state of this connection. */
@@ -283,6 +285,7 @@ export class Client {
     this.channels = null
     this.patterns = null
     this.shardChannels = null
+    this.fieldsets = null
     this.tracking = null
     this.replication = null
     this.link = null

@@ -1,6 +1,6 @@
 /** The hash commands, including those for the expiry of fields (Redis 7.4 and 8.0). */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { hdel } from './hdel.ts'
 import { hexists } from './hexists.ts'
 import { hexpire } from './hexpire.ts'
@@ -10,6 +10,7 @@ import { hget } from './hget.ts'
 import { hgetall } from './hgetall.ts'
 import { hgetdel } from './hgetdel.ts'
 import { hgetex } from './hgetex.ts'
+import { himport } from './himport.ts'
 import { hincrby } from './hincrby.ts'
 import { hincrbyfloat } from './hincrbyfloat.ts'
 import { hkeys } from './hkeys.ts'
@@ -30,7 +31,7 @@ import { hstrlen } from './hstrlen.ts'
 import { httl } from './httl.ts'
 import { hvals } from './hvals.ts'
 
-export const hashCommands: Command<ServerContext>[] = [
+export const hashCommands: Command<NodeContext>[] = [
   hdel,
   hexists,
   hexpire,
@@ -40,6 +41,7 @@ export const hashCommands: Command<ServerContext>[] = [
   hgetall,
   hgetdel,
   hgetex,
+  himport,
   hincrby,
   hincrbyfloat,
   hkeys,

@@ -4,6 +4,7 @@ import type { NodeContext } from '../../subsystems.ts'
 import { bzmpop } from './bzmpop.ts'
 import { bzpopmax } from './bzpopmax.ts'
 import { bzpopmin } from './bzpopmin.ts'
+import { bzmove, zmove, zmovemember } from './moves.ts'
 import { zadd } from './zadd.ts'
 import { zcard } from './zcard.ts'
 import { zcount } from './zcount.ts'
@@ -38,6 +39,7 @@ import { zunion } from './zunion.ts'
 import { zunionstore } from './zunionstore.ts'
 
 export const sortedSetCommands: Command<NodeContext>[] = [
+  bzmove,
   bzmpop,
   bzpopmax,
   bzpopmin,
@@ -51,6 +53,8 @@ export const sortedSetCommands: Command<NodeContext>[] = [
   zintercard,
   zinterstore,
   zlexcount,
+  zmove,
+  zmovemember,
   zmpop,
   zmscore,
   zpopmax,

@@ -9,7 +9,7 @@ import { type } from '../../values/type-numbers.ts'
 import { readAtLeast } from '../long-argument.ts'
 import { replyRange } from './reply-items.ts'
 
-const A_ZSET: KeyWish = { type: type.zset, wake: 'comes', reply: 'nullArray' }
+export const A_ZSET: KeyWish = { type: type.zset, wake: 'comes', reply: 'nullArray' }
 
 /** ZPOPMIN and ZPOPMAX. */
 export function popCommand(ctx: ServerContext, args: Args, max: boolean): void {

@@ -1,6 +1,7 @@
 /** RESET: returns the connection to its initial state, except for the name and version of its library. */
 import { logOut } from '../../acl/log-in.ts'
 import { clientState } from '../../client/client.ts'
+import { discardFieldsets } from '../../client/fieldsets.ts'
 import { command } from '../../command/command.ts'
 import type { CommandContext } from '../../command/context.ts'
 
@@ -23,6 +24,7 @@ export const reset = command<CommandContext>({
     host.reset(client)
     host.tracking.disable(client)
     ctx.pubsub.drop(client)
+    discardFieldsets(client)
     logOut(client, host.users)
     client.db = 0
     client.name = ''

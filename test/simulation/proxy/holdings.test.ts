@@ -65,6 +65,7 @@ test('settings and the ID are as before', () => {
       'SETNAME b',
       'CAPA y',
     ].map(words => `CLIENT ${words}`),
+    ...['HIMPORT PREPARE a f', 'HIMPORT DISCARD a', 'HIMPORT DISCARDALL'],
     'RESET',
   ])
   const clients = lines.map((line, at) => {
@@ -79,6 +80,23 @@ test('settings and the ID are as before', () => {
   const before = clients.map(shown)
   it.failOver()
   expect(clients.map(shown)).toEqual(before)
+})
+
+test('the fieldsets of HIMPORT are as before', () => {
+  const it = start()
+  const prepared = ['HIMPORT PREPARE a old', 'himport prepare a x y', 'HIMPORT PREPARE b z']
+  const endings = [
+    [],
+    ['HIMPORT DISCARD b'],
+    ['HIMPORT DISCARDALL'],
+    ['RESET'],
+    ['MULTI', 'HIMPORT DISCARD a', 'EXEC'],
+  ]
+  const clients = endings.map(lines => it.connect(...prepared, ...lines))
+  expect(clients[0].ask('HIMPORT PREPARE a twice twice')).toContain('duplicate')
+  it.failOver()
+  const results = clients.map(client => ['a 1 2', 'b 3'].map(rest => client.ask(`HIMPORT SET k ${rest}`)![0]))
+  expect(results.map(each => each.join(''))).toEqual(['++', '+-', '--', '--', '-+'])
 })
 
 test('a transaction goes on, unless it watches a key', () => {
@@ -98,6 +116,7 @@ test('every wait ends when it would have', () => {
       words => `${words} 3`,
     ),
     ...['BLMOVEM a b LEFT LEFT 3 COUNT 2 BULK', 'BLMPOP 3 1 a LEFT', 'BZMPOP 3 1 a MIN'],
+    'BZMOVE a b MIN 3 COUNT 2',
     ...['BLPOP a 3e0', 'BLPOP a 3.', 'BLPOP a +0.3E+1', 'WAIT 5 3000', 'WAITAOF 0 5 3000'],
     ...['XREAD BLOCK 3000 STREAMS s $', 'XREADGROUP GROUP g block BLOCK 3000 STREAMS s >'],
   ])

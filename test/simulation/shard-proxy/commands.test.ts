@@ -62,6 +62,16 @@ test('it shows itself as one server, so that clients do not route', () => {
   expect(client.ask('MONITOR')).toMatch(/^-ERR 'monitor' is about one node/)
 })
 
+test('a fieldset of HIMPORT is known at every shard, also at one that is used later', () => {
+  const client = it.connect(`GET ${A}`, `GET ${B}`, 'HIMPORT PREPARE p f', 'HIMPORT PREPARE gone f')
+  expect(client.ask('HIMPORT DISCARD gone')).toBe(':1')
+  for (const key of [A, B, C]) {
+    expect(client.ask(`HIMPORT SET ${key} p 1`)).toBe('+OK')
+    expect(client.ask(`HIMPORT SET ${key} gone 1`)).toBe('-ERR no such fieldset')
+  }
+  expect(it.connect('MULTI').ask('HIMPORT PREPARE p f')).toMatch(/^-ERR .*himport/)
+})
+
 test('a client has one ID and one name at all shards', () => {
   const client = it.connect(`GET ${A}`, 'CLIENT SETNAME mine', `GET ${B}`, `GET ${C}`)
   const id = client.ask('CLIENT ID')!.slice(1)

@@ -23,7 +23,10 @@ const hash = cases(`
   HSETEX hash~ EX 10000 FIELDS 1 f:$i v
   HTTL|HPTTL|HEXPIRETIME|HPEXPIRETIME ttlhash FIELDS 1 f:$any
   HPERSIST ttlhash~ FIELDS 1 f:$i
-  HGETALL ttlhash`)
+  HGETALL ttlhash
+  HIMPORT PREPARE p <<f:$k>>
+  HIMPORT DISCARD p
+  HIMPORT DISCARDALL`).concat({ line: 'HIMPORT SET new@ p <<v>>', once: 'HIMPORT PREPARE p <<f:$k>>' })
 
 const list = cases(`
   LLEN list
@@ -98,6 +101,9 @@ const sortedSet = cases(`
   ZREM zset~ m:$i
   ZPOPMIN|ZPOPMAX zset~
   ZPOPMIN zset@ $half
+  ZMOVE zset@ new@ MIN COUNT $half
+  BZMOVE zset~ new~ MAX 1
+  ZMOVEMEMBER zset~ new~ MEMBERS 1 m:$i
   BZPOPMIN|BZPOPMAX zset~ 1
   ZMPOP 1 zset~ MIN COUNT 2
   BZMPOP 1 1 zset~ MAX COUNT 2
