@@ -100,6 +100,12 @@ export interface LazyCode {
   increx(): { runIncrex: Run }
   json(): { readonly parsePath: typeof parsePath }
   lcs(): { replyCommon: Run }
+  memberExpiry(): {
+    addMembers: Run
+    expireMembers(ctx: NodeContext, args: Args, seconds: boolean, relative: boolean, name: string): void
+    persistMembers: Run
+    replyTimes(ctx: NodeContext, args: Args, seconds: boolean, relative: boolean): void
+  }
   migrations(): { readonly Migrations: typeof Migrations }
   moves(): Record<'runBzmove' | 'runZmove' | 'runZmovemember', Run>
   readonly posix: LoadPosix

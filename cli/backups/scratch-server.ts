@@ -15,13 +15,20 @@ import { COMMON_VERSION } from '../../shared/command/version.ts'
 import { wallMs } from '../io/ports.ts'
 import { sizeArenas } from '../tools/arena-size.ts'
 
-export const ANY_FEATURES: Dialect = dialectFor(TARGETS.auto, {
-  fieldExpiry: true,
-  idempotency: true,
-  nack: true,
-  arrays: true,
-  edges: true,
-})
+/**
+ * For keys that are not known yet. It keeps the version of Redis 8.8, which therefore reads the file unless a
+ * key needs a later form.
+ */
+export const ANY_FEATURES: Dialect = {
+  ...dialectFor(TARGETS.auto, {
+    fieldExpiry: true,
+    idempotency: true,
+    nack: true,
+    arrays: true,
+    edges: true,
+  }),
+  hasLaterForms: true,
+}
 
 /** No key expires in it: the log has the deletions. */
 export function scratchNode(

@@ -52,8 +52,9 @@ export class Builder implements Receiver {
 
   members(command: string, items: string[], width: number, expiries: string[] = []): void {
     this.command(command, items)
+    const [expire, list] = command === 'SADD' ? ['SPEXPIREAT', 'MEMBERS'] : ['HPEXPIREAT', 'FIELDS']
     for (const [at, time] of expiries.entries())
-      if (time !== NEVER) this.command('HPEXPIREAT', [time, 'FIELDS', '1', items[at * width]!])
+      if (time !== NEVER) this.command(expire, [time, list, '1', items[at * width]!])
   }
 
   vector(): void {}

@@ -34,6 +34,7 @@ export function withLiveExpiry(request: Request, nowMs: number): Request {
   // The log has it only because its condition held, for the times as they were then.
   if (name === 'PEXPIREAT' && isDue(2)) return ['PEXPIRE', first, left(2), ...without(/^(GT|LT)$/i)]
   if (name === 'HPEXPIREAT' && isDue(2)) return ['HPEXPIRE', first, left(2), ...request.slice(3)]
+  if (name === 'SPEXPIREAT' && isDue(2)) return ['SPEXPIRE', first, left(2), ...request.slice(3)]
   if (name === 'RESTORE' && isDue(2) && find('ABSTTL', 4) > 0)
     return [name, first, left(2), ...without(/^ABSTTL$/i)]
   if (name !== 'SET' && name !== 'MSETEX') return request

@@ -52,7 +52,12 @@ export async function announce(session: Session, wantsLog: boolean): Promise<voi
   if (!wantsLog) await session.call('REPLCONF', 'rdb-only', '1')
   // Otherwise it would be taken for a Redis 7, which lacks some types.
   else if (info.isOurs)
-    await session.call('REPLCONF', 'capa', 'holdfast', 'capa', 'chunks', 'capa', 'databases')
+    await session.call(
+      'REPLCONF',
+      'capa',
+      'holdfast',
+      ...['chunks', 'databases', 'rdb17'].flatMap(each => ['capa', each]),
+    )
 }
 
 /** A snapshot has a length, or ends with a mark. Empty lines come while the server prepares it. */

@@ -157,7 +157,7 @@ class DigestImage implements Image, DigestOutput {
     ordered.words(id.high, id.low)
     ordered.double(expiryOf(current))
     const digest = ordered.finish()
-    const hasExpired = number === type.hash && members.count === 0
+    const hasExpired = (number === type.hash || number === type.set) && members.count === 0
     if (this.isWanted && !hasExpired) this.common.keys.add(id, this.db, current, digest)
   }
 }

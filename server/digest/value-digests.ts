@@ -6,6 +6,7 @@ import { DENSE, encodingOf, isHyperLogLog, REGISTERS } from '../values/hyperlogl
 import { eachRun } from '../values/hyperloglog/sparse.ts'
 import { lpNext, lpRead } from '../values/packed/listpack.ts'
 import { kind } from '../values/paged/kinds.ts'
+import { loadPart } from '../values/set/load-part.ts'
 import type { Slice } from '../values/slice.ts'
 import type { SortedSets } from '../values/sorted-set/sorted-set.ts'
 import { type TypeNumber, type } from '../values/type-numbers.ts'
@@ -70,14 +71,12 @@ export const VALUE_DIGESTS: { readonly [n in TypeNumber]: ValueDigest } = {
     },
   },
   [type.set]: {
-    whole({ values: { sets }, member }, owner, members) {
+    whole(out, owner, members) {
+      const { sets } = out.values
       sets.open(owner)
-      for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) addMember(member, sets.element, members)
+      for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) addOfSet(out, sets.expiry, members)
     },
-    part({ values: { sets }, member }, ref, members) {
-      sets.loadEntry(ref)
-      addMember(member, sets.element, members)
-    },
+    part: (out, ref, members) => addOfSet(out, loadPart(out.values.sets, ref), members),
   },
   [type.zset]: {
     whole({ values: { zsets }, member }, owner, members) {
@@ -113,6 +112,12 @@ export const VALUE_DIGESTS: { readonly [n in TypeNumber]: ValueDigest } = {
 function addMember(member: Hasher, element: Slice, members: Sum): void {
   member.slice(element)
   members.add(member.finish())
+}
+
+function addOfSet({ member, now, values }: DigestOutput, expiry: number, members: Sum): void {
+  if (expiry !== 0 && expiry <= now) return
+  if (expiry !== 0) member.double(expiry)
+  addMember(member, values.sets.element, members)
 }
 
 function addItem(member: Hasher, { element, score }: SortedSets, members: Sum): void {

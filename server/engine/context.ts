@@ -18,7 +18,7 @@ import type { EventClass, KeyEvents } from '../keyspace/key-events.ts'
 import { CommandBuffer } from '../log/command-buffer.ts'
 import type { PagedType } from '../values/paged/paged-type.ts'
 import { openPaged } from '../values/paged/paged-types.ts'
-import { type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import { layoutOf, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
 import { LARGE } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 import { type Draws, MOST_AT_ONCE, MOST_BYTES_AT_ONCE } from './replies/draws.ts'
@@ -194,7 +194,7 @@ export class ServerContext<Parts extends object = object> implements CommandCont
   private footprint(): number {
     const { records } = this.db
     const { root } = this
-    return root === 0 ? records.valueLength : this.engine.largeReplies.footprint(typeOf(records.meta), root)
+    return root === 0 ? records.valueLength : this.engine.largeReplies.footprint(layoutOf(records.meta), root)
   }
 
   /**

@@ -12,6 +12,7 @@ import type * as Sites from '../commands/replication/site-orders.ts'
 import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
+import type * as MemberExpiry from '../commands/set/member-expiry.ts'
 import type * as Combine from '../commands/sorted-set/combine.ts'
 import type * as Moves from '../commands/sorted-set/move-members.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
@@ -57,6 +58,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   lcs: lazyModule<typeof Lcs>(() => createRequire(import.meta.url)('../commands/string/reply-common.ts')),
   memoryStats: lazyModule<typeof MemoryStats>(() =>
     createRequire(import.meta.url)('../commands/server/memory/reply-stats.ts'),
+  ),
+  memberExpiry: lazyModule<typeof MemberExpiry>(() =>
+    createRequire(import.meta.url)('../commands/set/member-expiry.ts'),
   ),
   migrations: lazyModule<typeof Migrate>(() => createRequire(import.meta.url)('../migration/migrations.ts')),
   moves: lazyModule<typeof Moves>(() =>

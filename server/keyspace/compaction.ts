@@ -13,7 +13,7 @@ import { segmentIndex, wordIndex } from '../memory/reference.ts'
 import { CLASS_COUNT } from '../memory/size-classes.ts'
 import { collectionType } from '../rdb/types/all.ts'
 import type { Limits } from '../values/limits.ts'
-import { type TypeNumber, typeOf } from '../values/type-numbers.ts'
+import { layoutOf, type TypeNumber } from '../values/type-numbers.ts'
 import type { Database } from './database.ts'
 import type { KeyspaceState } from './keyspace-state.ts'
 import { BLOB, EXPIRES, isTimedHash, ownsBlocks, Records } from './records.ts'
@@ -218,7 +218,7 @@ export class Compaction {
       if (isTimedHash(meta)) db.timedHashes.replace(ref, ref)
     }
     if (hasBlob) records.moveBlob(ref, mover)
-    return !hasStructure({ meta }) || this.visitValue(ref, typeOf(meta))
+    return !hasStructure({ meta }) || this.visitValue(ref, layoutOf(meta))
   }
 
   /** Whether a snapshot would write a long value at once, because its small record moves. */

@@ -2,7 +2,7 @@
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { collectionType } from '../rdb/types/all.ts'
 import { LP_EMPTY } from '../values/packed/listpack.ts'
-import { typeOf } from '../values/type-numbers.ts'
+import { layoutOf, typeOf } from '../values/type-numbers.ts'
 import { ENCODING, LARGE } from '../values/value-owner.ts'
 import type { Database } from './database.ts'
 import type { Keyspace } from './keyspace.ts'
@@ -29,5 +29,5 @@ export function copyCollection(
     return
   }
   detached.begin(typeNumber, key, off, len, expireAt, LP_EMPTY)
-  collectionType(typeNumber).copyLarge(keyspace.values, detached, keyspace.others, db)
+  collectionType(layoutOf(meta)).copyLarge(keyspace.values, detached, keyspace.others, db)
 }

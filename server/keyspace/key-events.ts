@@ -59,7 +59,7 @@ const CHANGES = WATCHED | NOTIFIED | TRACKED | STAMPED | WRITTEN
 /** Logs changes of keys that no command made. */
 export interface KeyLog {
   expired(db: number, key: Uint8Array): void
-  fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[]): void
+  fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], areMembers: boolean): void
   evicted(db: number, key: Uint8Array): void
 }
 
@@ -246,13 +246,13 @@ export class KeyEvents {
   }
 
   /**
-   * Fields of a hash were deleted because they had expired; `gone`: the key was deleted with the last of
-   * them.
+   * Fields of a hash, or members of a set, were deleted because they had expired; `gone`: the key was
+   * deleted with the last of them.
    */
-  fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], gone: boolean): void {
-    this.log?.fieldsExpired(db, key, fields)
-    this.noted(db, key, 0, key.length, 'h', 'hexpired')
-    if (this.fieldsWanted) this.fieldsNoted(db, key, 'hexpired', fields)
+  fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], gone: boolean, areMembers: boolean): void {
+    this.log?.fieldsExpired(db, key, fields, areMembers)
+    this.noted(db, key, 0, key.length, areMembers ? 's' : 'h', areMembers ? 'sexpired' : 'hexpired')
+    if (this.fieldsWanted && !areMembers) this.fieldsNoted(db, key, 'hexpired', fields)
     if (gone) this.noted(db, key, 0, key.length, 'g', 'del')
     this.touched(db, key, 0, key.length, false)
   }

@@ -21,7 +21,15 @@ import type { Mover } from '../memory/mover.ts'
 import { byteIndex, segmentIndex, wordIndex } from '../memory/reference.ts'
 import { blockSize, SMALL_MAX } from '../memory/size-classes.ts'
 import { collectionType } from '../rdb/types/all.ts'
-import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import {
+  isTimedSet,
+  layoutOf,
+  TYPE_BITS,
+  TYPE_SHIFT,
+  type TypeNumber,
+  type,
+  typeOf,
+} from '../values/type-numbers.ts'
 import { ENCODING, LARGE, readRoot, VARIANT, writeRoot } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 
@@ -31,9 +39,9 @@ export const LONG_KEY = 1 << 28
 export const BLOB = 1 << 29
 
 const TIMED_HASH = (type.hash << TYPE_SHIFT) | VARIANT
-/** Whether word 0 is that of a hash whose fields may expire. */
+/** Whether word 0 is that of a hash whose fields may expire, or of a set that is stored as such a hash. */
 export function isTimedHash(meta: number): boolean {
-  return (meta & (TYPE_BITS | VARIANT)) === TIMED_HASH
+  return (meta & VARIANT) !== 0 && ((meta & (TYPE_BITS | VARIANT)) === TIMED_HASH || isTimedSet(meta))
 }
 
 /** Whether word 0 is that of a record with a blob or a LARGE value. */
@@ -233,7 +241,7 @@ export class Records {
   destroy(ref: number): void {
     const meta = this.word0(ref)
     if ((meta & LARGE) !== 0 && (meta & TYPE_BITS) !== 0) {
-      this.onDiscard(typeOf(meta), this.root(ref))
+      this.onDiscard(layoutOf(meta), this.root(ref))
     }
     this.dispose(ref)
   }
@@ -307,7 +315,7 @@ export class Records {
     const w = wordIndex(ref)
     const meta = words[w]!
     const own = this.arena.goodSize(this.sizeOf(meta, words, w))
-    if (this.isLarge(ref)) return own + collectionType(typeOf(meta)).footprint(values, this.root(ref))
+    if (this.isLarge(ref)) return own + collectionType(layoutOf(meta)).footprint(values, this.root(ref))
     if ((meta & BLOB) === 0) return own
     return own + this.blobWord(this.arena.bytes[segmentIndex(ref)]!, this.tailAt(meta, words, w) + 8)
   }

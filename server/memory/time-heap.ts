@@ -69,7 +69,7 @@ export abstract class TimeHeap {
     this.insert(ref, 0)
   }
 
-  private insert(ref: number, time: number): void {
+  protected insert(ref: number, time: number): void {
     const slot = this.count++
     if (slot >>> PAGE_SHIFT === this.pages.length) this.pages.push(this.arena.alloc(PAGE_BYTES))
     this.rise(slot, ref, time)

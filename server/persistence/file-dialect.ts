@@ -25,6 +25,7 @@ export function featuresInUse(keyspace: Keyspace): Features {
     nack: released > 0,
     arrays,
     edges: edges > 0,
+    memberExpiry: anyFieldExpires(keyspace, true),
   }
 }
 
@@ -106,9 +107,10 @@ export function warnOfLacking(server: Server): void {
     const readers = dialectFor(target, used).isNarrow ? 'those releases' : 'the others'
     server.logger.notice(`rdb-dialect: ${ABOUT_EDGES}. The file is written for ${readers}.`)
   }
+  const release = dialectFor(target, used).hasLaterForms ? '8.12' : used.arrays ? '8.8' : '7.4'
   for (const feature of lacking(target, used)) {
     const result = feature.isEssential
-      ? `The file is written for Redis ${used.arrays ? '8.8' : '7.4'}, so that nothing is lost`
+      ? `The file is written for Redis ${release}, so that nothing is lost`
       : 'Only Holdfast will load that part of the file'
     server.logger.warning(`rdb-dialect: ${target.name} has no ${feature.words}. ${result}.`)
   }

@@ -12,6 +12,7 @@ import {
   VERSION_ACTIVE_TIME,
   VERSION_FIELD_EXPIRY,
   VERSION_IDEMPOTENCY,
+  VERSION_MEMBER_EXPIRY,
   VERSION_NACK,
   VERSION_VALKEY,
   VERSION_WRITTEN,
@@ -30,6 +31,11 @@ export interface Dialect {
   readonly fieldTimes: 'redis' | 'valkey' | 'none'
   /** The form of the edges in streams (`packed/edges.ts`); false for data without any. */
   readonly isNarrow: boolean
+  /**
+   * Whether it has the forms of Redis 8.12. Without them a set with room for times is a plain one, which is
+   * only for data in which no member expires.
+   */
+  readonly hasLaterForms: boolean
 }
 
 /** Which of the features that came after Redis 7.0 some data uses. */
@@ -43,6 +49,8 @@ export interface Features {
   readonly arrays: boolean
   /** Streams with a field or value that is an edge (`packed/edges.ts`). */
   readonly edges?: boolean
+  /** Set members that expire. */
+  readonly memberExpiry?: boolean
 }
 
 export const NO_FEATURES: Features = {
@@ -51,6 +59,7 @@ export const NO_FEATURES: Features = {
   nack: false,
   arrays: false,
   edges: false,
+  memberExpiry: false,
 }
 
 /** The versions to write for a reader. */
@@ -70,7 +79,12 @@ export interface Target {
 
 /** By the values of the directives `rdb-dialect` and `repl-dialect`. */
 export const TARGETS = {
-  auto: { name: 'Redis', oldest: VERSION_WRITTEN, newest: VERSION_NACK, narrowIn: VERSION_ACTIVE_TIME },
+  auto: {
+    name: 'Redis',
+    oldest: VERSION_WRITTEN,
+    newest: VERSION_MEMBER_EXPIRY,
+    narrowIn: VERSION_ACTIVE_TIME,
+  },
   'redis-7.0': { name: 'Redis 7.0', oldest: VERSION_WRITTEN, newest: VERSION_WRITTEN },
   'redis-7.2': { name: 'Redis 7.2', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
   'redis-7.4': { name: 'Redis 7.4 to 8.4', oldest: VERSION_ACTIVE_TIME, newest: VERSION_FIELD_EXPIRY },
@@ -79,6 +93,12 @@ export const TARGETS = {
     name: 'Redis 8.8',
     oldest: VERSION_ACTIVE_TIME,
     newest: VERSION_NACK,
+    narrowIn: VERSION_NACK,
+  },
+  'redis-8.12': {
+    name: 'Redis 8.12',
+    oldest: VERSION_ACTIVE_TIME,
+    newest: VERSION_MEMBER_EXPIRY,
     narrowIn: VERSION_NACK,
   },
   'valkey-8': { name: 'Valkey 8', oldest: VERSION_ACTIVE_TIME, newest: VERSION_ACTIVE_TIME },
@@ -93,8 +113,8 @@ export const TARGETS = {
 
 export type TargetName = keyof typeof TARGETS
 
-/** Any release of ours. */
-export const HOLDFAST: Target = { name: 'Holdfast', oldest: VERSION_WRITTEN, newest: VERSION_NACK }
+export const HOLDFAST: Target = { name: 'Holdfast', oldest: VERSION_WRITTEN, newest: VERSION_MEMBER_EXPIRY }
+export const EARLIER_HOLDFAST: Target = { ...HOLDFAST, name: 'Holdfast up to 0.6.0', newest: VERSION_NACK }
 
 /** Whether a peer reads wide edges, by its versions as in INFO; Redis has no second one. */
 export function isWideRelease(redisVersion: string | undefined, valkeyVersion?: string): boolean {
@@ -129,6 +149,7 @@ const FEATURES: readonly Feature[] = [
   },
   { name: 'nack', since: VERSION_NACK, words: 'pending entries released by XNACK', isEssential: false },
   { name: 'arrays', since: VERSION_NACK, words: 'arrays', isEssential: true },
+  { name: 'memberExpiry', since: VERSION_MEMBER_EXPIRY, words: 'set members that expire', isEssential: true },
 ]
 
 function holds({ newest }: Target, { name, since }: Feature): boolean {
@@ -142,16 +163,24 @@ export function lacking(target: Target, used: Features): Feature[] {
 
 /**
  * The dialect in which to write data for a target. State of streams that the target lacks goes into auxiliary
- * fields, which it ignores. Fields that expire and arrays have no such form: a target without them cannot
- * read the result.
+ * fields, which it ignores. The essential features have no such form: a target without them cannot read the
+ * result.
  */
 export function dialectFor(target: Target, used: Features): Dialect {
   const version = versionFor(target, used)
-  const { streamType, fieldTimes } = dialectOf(version)
+  const { streamType, fieldTimes, hasLaterForms } = dialectOf(version)
+  const isOurs = target === HOLDFAST || target === EARLIER_HOLDFAST
   // No peer that reads version 14 has wide edges.
-  const readsNarrow = target.narrowIn !== undefined || (version === VERSION_NACK && target !== HOLDFAST)
+  const readsNarrow =
+    target.narrowIn !== undefined || ((version === VERSION_NACK || hasLaterForms) && !isOurs)
   const isNarrow = used.edges === true && readsNarrow
-  return { version, streamType, fieldTimes: version < VERSION_FIELD_EXPIRY ? 'none' : fieldTimes, isNarrow }
+  return {
+    version,
+    streamType,
+    fieldTimes: version < VERSION_FIELD_EXPIRY ? 'none' : fieldTimes,
+    isNarrow,
+    hasLaterForms,
+  }
 }
 
 /** For two results of `dialectFor`. */
@@ -161,6 +190,7 @@ export function isSameDialect(a: Dialect, b: Dialect): boolean {
 
 function versionFor(target: Target, used: Features): number {
   if (used === NO_FEATURES) return target.oldest
+  if (used.memberExpiry) return VERSION_MEMBER_EXPIRY
   if (used.arrays) return VERSION_NACK
   let version = used.edges ? (target.narrowIn ?? target.oldest) : target.oldest
   if (target.newest === VERSION_VALKEY) return used.fieldExpiry ? VERSION_VALKEY : version
@@ -177,11 +207,12 @@ export function dialectOf(version: number): Dialect {
     streamType: streamTypeOf(version),
     fieldTimes: version === VERSION_VALKEY ? 'valkey' : 'redis',
     isNarrow: false,
+    hasLaterForms: version === VERSION_MEMBER_EXPIRY,
   }
 }
 
 function streamTypeOf(version: number): number {
-  if (version === VERSION_NACK) return TYPE_STREAM_LISTPACKS_5
+  if (version === VERSION_NACK || version === VERSION_MEMBER_EXPIRY) return TYPE_STREAM_LISTPACKS_5
   if (version === VERSION_IDEMPOTENCY) return TYPE_STREAM_LISTPACKS_4
   return version >= VERSION_ACTIVE_TIME ? TYPE_STREAM_LISTPACKS_3 : TYPE_STREAM_LISTPACKS_2
 }

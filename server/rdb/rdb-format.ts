@@ -21,8 +21,8 @@ export const VERSION_IDEMPOTENCY = 13
 export const VERSION_NACK = 14
 /** Redis 8.10: hash templates. It is only read. */
 export const VERSION_TEMPLATES = 15
-/** Redis 8.12: compressed bitmaps, and members of sets that expire. It is only read. */
-const VERSION_MEMBER_EXPIRY = 17
+/** Redis 8.12: compressed bitmaps, and members of sets that expire. */
+export const VERSION_MEMBER_EXPIRY = 17
 /** The version of Valkey 9. */
 export const VERSION_VALKEY = 80
 /** Valkey 9.2: path hashes, and commands between the keys. It is only read. */
@@ -115,6 +115,9 @@ export const TYPE_HASH_TMPL_LP = 29
 export const TYPE_HASH_TMPL_LP_REF = 30
 export const TYPE_HASH_TMPL_ARRAY = 31
 export const TYPE_HASH_TMPL_ARRAY_REF = 32
+/** Members with their expiry, as in Redis 8.12. */
+export const TYPE_SET_LISTPACK_EX = 34
+export const TYPE_SET_METADATA = 35
 /** Kinds of nodes in TYPE_LIST_QUICKLIST_2. */
 export const NODE_PLAIN = 1
 export const NODE_PACKED = 2
@@ -160,6 +163,9 @@ export function isKnownVersion(version: number): boolean {
 /** Whether the version uses this type byte for the form that we know. */
 export function isKnownForm(type: number, version: number): boolean {
   if (version >= VERSION_VALKEY) return type <= TYPE_HASH_2
+  // A file of ours that is rebuilt from backups may have it too (`Dialect.hasLaterForms`).
+  if (type === TYPE_SET_METADATA && version === VERSION_NACK) return true
+  if (type === TYPE_SET_LISTPACK_EX || type === TYPE_SET_METADATA) return version > VERSION_TEMPLATES
   const hasTemplate = type >= TYPE_HASH_TMPL_LP && type <= TYPE_HASH_TMPL_ARRAY_REF
   return hasTemplate ? version >= VERSION_TEMPLATES : type !== TYPE_HASH_2
 }

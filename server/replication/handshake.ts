@@ -213,7 +213,7 @@ export class Handshake {
     if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
-    const capabilities = 'eof psync2 holdfast quorum chunks parts knock end reads databases'.split(' ')
+    const capabilities = 'eof psync2 holdfast quorum chunks parts knock end reads databases rdb17'.split(' ')
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])
     words.push(['version', ['REPLCONF', 'version', ANNOUNCED_VERSION]])

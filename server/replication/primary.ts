@@ -5,11 +5,13 @@
 
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
+import { featuresInUse } from '../persistence/file-dialect.ts'
+import { dialectFor, HOLDFAST } from '../rdb/dialect.ts'
 import { Feeder } from './feeder.ts'
 import { FullSync } from './full-sync.ts'
 import { GETACK, PING } from './keepalives.ts'
 import { MetadataRepair } from './metadata-repair.ts'
-import { warnOfReplica } from './replica-dialect.ts'
+import { knowsLaterWrites, warnOfReplica } from './replica-dialect.ts'
 import { ReplicaPeer } from './replica-peer.ts'
 import { maySpeakAsReplica } from './rights.ts'
 import type { Wiring } from './wiring.ts'
@@ -34,6 +36,8 @@ export class Primary {
   readonly feeder: Feeder
   /** The full syncs that replicas of this site have begun. Backups do not count, and nothing resets it. */
   copies = 0
+  /** The log's offset at the last write that only some replicas know (`knowsLaterWrites`); -1 for none. */
+  laterWriteAt = -1
   private readonly wiring: Wiring
   private readonly around: PrimarySurroundings
   private readonly repair: MetadataRepair
@@ -85,6 +89,11 @@ export class Primary {
       logger.notice(
         `Unable to partial resync with replica ${peer.name}, which does not know values in chunks.`,
       )
+      return false
+    }
+    const { hasLaterForms } = dialectFor(HOLDFAST, featuresInUse(server.keyspace))
+    if ((hasLaterForms || wanted - 1 <= this.laterWriteAt) && !knowsLaterWrites(server, peer)) {
+      logger.notice(`Unable to partial resync with replica ${peer.name}, which lacks commands of Redis 8.12.`)
       return false
     }
     this.join(client, peer)

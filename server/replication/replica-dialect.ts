@@ -6,8 +6,16 @@
 
 import type { Server } from '../engine/server.ts'
 import { ABOUT_EDGES, featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
-import { HOLDFAST, isWideRelease, lacking, TARGETS, type Target, type TargetName } from '../rdb/dialect.ts'
-import { VERSION_FIELD_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
+import {
+  EARLIER_HOLDFAST,
+  HOLDFAST,
+  isWideRelease,
+  lacking,
+  TARGETS,
+  type Target,
+  type TargetName,
+} from '../rdb/dialect.ts'
+import { VERSION_FIELD_EXPIRY, VERSION_MEMBER_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
 /** Redis 7.0, 7.2 and 7.4 have the same handshake, and so have Valkey 7.2 and our first release. */
@@ -15,13 +23,27 @@ const REDIS_7: Target = { name: 'Redis 7', oldest: VERSION_WRITTEN, newest: VERS
 
 export function targetOf(server: Server, peer: ReplicaPeer): Target {
   if (peer.rdbOnly) return fileTarget(server)
-  if (peer.isHoldfast) return HOLDFAST
+  if (peer.isHoldfast) return peer.knowsRdb17 ? HOLDFAST : EARLIER_HOLDFAST
   const major = Number.parseInt(peer.version, 10)
   if (major >= 9) return TARGETS[isWideRelease(undefined, peer.version) ? 'valkey-9.0' : 'valkey-9']
   if (major === 8) return TARGETS['valkey-8']
   const assumed = server.store.text('repl-dialect') as TargetName
   if (assumed !== 'auto') return TARGETS[assumed]
   return peer.isRedis8 ? TARGETS['redis-8.8'] : REDIS_7
+}
+
+/** Whether the replica has the commands that came with Redis 8.12, and have no older form in the log. */
+export function knowsLaterWrites(server: Server, peer: ReplicaPeer): boolean {
+  return targetOf(server, peer).newest === VERSION_MEMBER_EXPIRY
+}
+
+/** The error for such a command while a replica lacks it, or null. */
+export function laterWriteRefusal(server: Server, peers: Iterable<ReplicaPeer>, what: string): string | null {
+  for (const peer of peers) {
+    if (peer.rdbOnly || knowsLaterWrites(server, peer)) continue
+    return `ERR The replica ${peer.name} is taken for ${targetOf(server, peer).name}, which has no ${what}`
+  }
+  return null
 }
 
 /** Why the replica could not load a full sync of the current data, or null. */

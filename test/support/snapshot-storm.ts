@@ -106,6 +106,8 @@ export class Storm extends Subject {
       case 9:
         return void this.say('HPEXPIRE', `h${n}`, 1 + random.below(1_000_000), 'FIELDS', 1, 'a')
       case 10:
+        return void this.say('SADDEX', `s${n}`, 'PX', 1 + random.below(1_000_000), 'MEMBERS', 1, 'a')
+      case 11:
         return void this.say('GET', key)
       default:
         return void this.say('SET', key, text)

@@ -1,5 +1,5 @@
 /** The readers of strings, lists, sets, sorted sets and hashes. */
-import { ask, type Context, doubleText, pages, type Reading, Unreadable } from './reader.ts'
+import { ask, type Context, doubleText, pages, type Reading } from './reader.ts'
 
 export function* readString({ key, out, portion }: Context): Reading {
   for (let at = 0; ; at += portion.bytes) {
@@ -24,12 +24,10 @@ export function readList({ key, out, portion }: Context): Reading {
 export function readSet(context: Context): Reading {
   const { key, out, hasTimedMembers } = context
   return scan('SSCAN', context, function* (items): Reading {
-    const [times = []] = hasTimedMembers
+    const [times] = hasTimedMembers
       ? yield [['SPEXPIRETIME', key, 'MEMBERS', String(items.length), ...items]]
       : []
-    if ((times as string[]).some(time => Number(time) >= 0))
-      throw new Unreadable('Holdfast lacks sets with members that expire')
-    out.members('SADD', items, 1)
+    out.members('SADD', items, 1, times === undefined ? undefined : expiriesOf(times as string[]))
   })
 }
 
@@ -46,10 +44,13 @@ export function readHash(context: Context): Reading {
   return scan('HSCAN', context, function* (items) {
     const fields = items.filter((_, at) => at % 2 === 0)
     const [times] = yield [['HPEXPIRETIME', key, 'FIELDS', String(fields.length), ...fields]]
-    // A field that has gone since gets a time long past.
-    const expiries = (times as string[]).map(time => (time === '-2' ? '1' : time))
-    out.members('HSET', items, 2, expiries)
+    out.members('HSET', items, 2, expiriesOf(times as string[]))
   })
+}
+
+/** A field or member that has gone since gets a time long past. */
+function expiriesOf(times: readonly string[]): string[] {
+  return times.map(time => (time === '-2' ? '1' : time))
 }
 
 function* scan(

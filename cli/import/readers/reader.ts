@@ -16,7 +16,7 @@ export interface Output {
   elements(command: string, items: string[]): void
   /** More bytes of a string. */
   bytes(text: string): void
-  /** Members of `width` items each, in any order; for fields, with their replies to HPEXPIRETIME. */
+  /** Members of `width` items each, in any order; with their replies to HPEXPIRETIME or SPEXPIRETIME. */
   members(command: string, items: string[], width: number, expiries?: string[]): void
   /** A vector that each server rounds in its own way. */
   vector(components: string[]): void

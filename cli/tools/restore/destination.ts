@@ -283,6 +283,8 @@ export class Destination {
     const isValkey = this.before.valkeyVersion !== undefined
     const later = lacking(TARGETS['redis-7.2'], features).map(({ words }) => words)
     if (later.length === 0) return refusal
+    if (features.memberExpiry)
+      return `${refusal}, because it has no set members that expire; restore into Holdfast or Redis 8.12`
     if (features.arrays) return `${refusal}, because it has no arrays; restore into Holdfast or Redis 8.8`
     const remedy = features.fieldExpiry
       ? 'restore into Holdfast, Redis 7.4 or Valkey 9, or a later one'

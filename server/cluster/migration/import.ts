@@ -39,6 +39,7 @@ import type { MigrationParts } from './job.ts'
 import { writeMarker } from './marker.ts'
 
 const CHUNK_COMMANDS = ['restore-chunk', 'restore-finish']
+const LATER_COMMANDS = ['spexpireat']
 
 export class SlotImport extends SlotAcceptance {
   /** The source's connection. */
@@ -189,7 +190,8 @@ export class SlotImport extends SlotAcceptance {
     const refusal = arityError(entry, args) ?? gates.checks.permission(this.client, entry, args)
     if (refusal !== null) return refusal
     const unknown = CHUNK_COMMANDS.includes(entry.name) ? this.parts.chunkRefusal() : null
-    if (unknown !== null) return unknown
+    const lacked = LATER_COMMANDS.includes(entry.name) ? this.parts.laterRefusal(entry.name) : unknown
+    if (lacked !== null) return lacked
     const slot = (entry.flags & flagBit.write) === 0 ? -1 : slotOfRequest(entry, args, db)
     if (slot < 0 || !this.has(slot)) return `'${entry.name}' is no write to the slots that are imported`
     keyspace.slots.expected = slot

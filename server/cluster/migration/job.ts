@@ -33,6 +33,8 @@ export interface MigrationParts {
   chunkList(slot: number, id: string): string
   /** Why chunks must not go into our log, or null. */
   chunkRefusal(): string | null
+  /** The same for a command of Redis 8.12 that has no older form. */
+  laterRefusal(command: string): string | null
   /** Asks for background slices. */
   wake(): void
 }

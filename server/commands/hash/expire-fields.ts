@@ -8,7 +8,7 @@
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { isPastAlready } from '../past-already.ts'
-import { type FieldsForm, readFieldOptions, UNKNOWN } from './field-options.ts'
+import { type Fields, type FieldsForm, readFieldOptions, UNKNOWN } from './field-options.ts'
 import { readFieldTime } from './field-time.ts'
 import { dropEmpty, openToWrite, retime } from './open-hash.ts'
 import { tellFields } from './tell-fields.ts'
@@ -37,18 +37,9 @@ export function expireFields(
 ): void {
   if (!openToWrite(ctx, args)) return
   const at = readFieldTime(ctx, args, 2, seconds, relative, name)
-  if (at < 0) return
-  const conditions: Condition[] = []
-  const fields = readFieldOptions(ctx, args, 3, FORM, i => {
-    const word = CONDITIONS.find(each => args.is(i, each))
-    if (word === undefined) return UNKNOWN
-    if (!conditions.includes(word)) conditions.push(word)
-    return i
-  })
-  if (fields === null) return
-  if (conditions.length > 1) return ctx.reply.error('ERR Multiple condition flags specified')
-  const condition = conditions[0] ?? null
-  const { first, end } = fields
+  const options = at < 0 ? null : readExpireOptions(ctx, args, FORM)
+  if (options === null) return
+  const { first, end, condition } = options
   const { reply, values } = ctx
   const { buf, off, len } = args
   const done: Uint8Array[] = []
@@ -74,6 +65,26 @@ export function expireFields(
     log?.text('FIELDS').number(done.length)
   }
   log?.words(done)
+}
+
+/** Parses what follows the time; null after an error reply. */
+export function readExpireOptions(
+  ctx: ServerContext,
+  args: Args,
+  form: FieldsForm,
+): (Fields & { readonly condition: Condition }) | null {
+  const conditions: Condition[] = []
+  const fields = readFieldOptions(ctx, args, 3, form, i => {
+    const word = CONDITIONS.find(each => args.is(i, each))
+    if (word === undefined) return UNKNOWN
+    if (!conditions.includes(word)) conditions.push(word)
+    return i
+  })
+  if (fields === null) return null
+  if (conditions.length <= 1)
+    return { first: fields.first, end: fields.end, condition: conditions[0] ?? null }
+  ctx.reply.error('ERR Multiple condition flags specified')
+  return null
 }
 
 /** Sets the expiry of the field just found, at argument i, or deletes the field if that time has passed. */
@@ -102,7 +113,7 @@ export function expireField(
 /**
  * Whether a field that expires at `now` (0: never, which counts as infinitely late) may get the time `next`.
  */
-function allowed(condition: Condition, now: number, next: number): boolean {
+export function allowed(condition: Condition, now: number, next: number): boolean {
   switch (condition) {
     case 'NX':
       return now === 0

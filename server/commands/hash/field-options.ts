@@ -1,6 +1,7 @@
 /**
  * The options of HEXPIRE and its relatives, HGETEX and HSETEX. As in Redis 8.8 they may come in any order,
  * with `FIELDS numfields ...` among them; in earlier versions and in Valkey, FIELDS comes last.
+ * SEXPIRE and SADDEX have the same with MEMBERS.
  */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
@@ -15,6 +16,8 @@ export interface Fields {
 
 /** The form of a command's list of fields, and its error texts. */
 export interface FieldsForm {
+  /** What begins the list, if that is not FIELDS. */
+  readonly word?: 'MEMBERS'
   /** Number of arguments per field. */
   readonly step: 1 | 2
   /** At least this many arguments must follow FIELDS. */
@@ -38,10 +41,11 @@ export function readFieldOptions(
   form: FieldsForm,
   take: (i: number) => number,
 ): Fields | null {
+  const { word = 'FIELDS' } = form
   let fields: Fields | null = null
   for (let i = from; i < args.argc; i++) {
-    if (args.is(i, 'FIELDS')) {
-      if (fields !== null) return refuse(ctx, 'ERR FIELDS keyword specified multiple times')
+    if (args.is(i, word)) {
+      if (fields !== null) return refuse(ctx, `ERR ${word} keyword specified multiple times`)
       fields = readList(ctx, args, i, form)
       if (fields === null) return null
       i = fields.end - 1
@@ -52,7 +56,7 @@ export function readFieldOptions(
     if (last === UNKNOWN) return refuse(ctx, `ERR unknown argument: ${args.text(i)}`)
     i = last
   }
-  return fields ?? refuse(ctx, 'ERR missing FIELDS argument')
+  return fields ?? refuse(ctx, `ERR missing ${word} argument`)
 }
 
 function readList(ctx: ServerContext, args: Args, i: number, form: FieldsForm): Fields | null {

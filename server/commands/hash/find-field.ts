@@ -53,5 +53,5 @@ export function tellExpired(ctx: ServerContext, args: Args, expired: Uint8Array[
   if (expired.length === 0) return
   const { state } = ctx.server.keyspace
   state.expiredFields += expired.length
-  state.events.fieldsExpired(ctx.db.index, args.bytes(1), expired, false)
+  state.events.fieldsExpired(ctx.db.index, args.bytes(1), expired, false, false)
 }

@@ -17,8 +17,9 @@ import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
 import { TYPE_STRING, VERSION_NACK, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
 import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { type } from '../../values/type-numbers.ts'
+import { isTimedSet, type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
+import { admitsLaterWrite, EXPIRING_MEMBERS } from '../later-write.ts'
 import { allowanceFor } from '../memory-limit.ts'
 import { isPastAlready } from '../past-already.ts'
 import { logRestored } from './log-restored.ts'
@@ -68,6 +69,8 @@ export const restore = command<NodeContext>({
       if (exists) deleteKey(ctx, args, server.settings.lazyfreeLazyServerDel)
       return reply.ok()
     }
+    const isLater = value === COLLECTION && isTimedSet(detached.records.meta)
+    if (isLater && !admitsLaterWrite(ctx, EXPIRING_MEMBERS)) return detached.discard()
     if (exists) {
       db.remove()
       db.write(args, 1)

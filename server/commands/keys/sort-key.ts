@@ -9,6 +9,7 @@ import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { EMPTY_LIST } from '../../values/list/list.ts'
 import { TYPE_BITS, TYPE_SHIFT, type } from '../../values/type-numbers.ts'
+import { openVisible, reclaimSets } from '../set/open-set.ts'
 import { SortItems } from './sort-items.ts'
 import { readSortOptions, type SortOptions } from './sort-options.ts'
 import type { SortPattern } from './sort-pattern.ts'
@@ -21,6 +22,7 @@ const LOG_BATCH = 1024
 export function sortKey(ctx: ServerContext, args: Args, readOnly: boolean): void {
   const options = readSortOptions(ctx, args, readOnly)
   if (options === null) return
+  if (options.store > 0) reclaimSets(ctx, args, 1, 2)
   const typeNumber = sourceType(ctx, args)
   if (typeNumber < 0) return
   if (options.unsorted && typeNumber === type.set && (options.store > 0 || ctx.inScript)) {
@@ -79,7 +81,8 @@ function openSource(ctx: ServerContext, typeNumber: number): number {
   const { lists, sets, zsets } = ctx.values
   if (typeNumber === NO_KEY) return 0
   const collection = typeNumber === type.list ? lists : typeNumber === type.set ? sets : zsets
-  collection.open(ctx.db)
+  if (collection === sets) openVisible(ctx, sets)
+  else collection.open(ctx.db)
   return collection.length()
 }
 

@@ -1,6 +1,7 @@
 /** The set commands. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { expiryCommands } from './expiry-commands.ts'
 import { sadd } from './sadd.ts'
 import { scard } from './scard.ts'
 import { sdiff } from './sdiff.ts'
@@ -21,7 +22,8 @@ import { sunion } from './sunion.ts'
 import { sunioncard } from './sunioncard.ts'
 import { sunionstore } from './sunionstore.ts'
 
-export const setCommands: Command<ServerContext>[] = [
+export const setCommands: Command<NodeContext>[] = [
+  ...expiryCommands,
   sadd,
   scard,
   sdiff,

@@ -4,15 +4,20 @@ import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { Draws } from '../../engine/replies/draws.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
+import { openAsSeen } from './open-set.ts'
 import { replyMember } from './reply-members.ts'
 
 export class MemberDraws extends Draws {
-  constructor(count: bigint, random: Random) {
+  private readonly seenAt: number
+
+  /** @param seenAt members that have expired at this time are left out */
+  constructor(count: bigint, random: Random, seenAt: number) {
     super(count, count, random)
+    this.seenAt = seenAt
   }
 
   protected open({ sets }: Values, owner: ValueOwner): number {
-    sets.open(owner)
+    openAsSeen(sets, owner, this.seenAt)
     return sets.length()
   }
 

@@ -1,7 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { type } from '../../values/type-numbers.ts'
 import { createSet } from './create-set.ts'
+import { writeMembers } from './open-set.ts'
 
 export const sadd = command<ServerContext>({
   name: 'SADD',
@@ -15,7 +15,7 @@ export const sadd = command<ServerContext>({
   history: [['2.4.0', 'Takes several members.']],
   keys: oneKey('RW', 'insert'),
   run(ctx, args) {
-    const ref = ctx.write(args, 1, type.set)
+    const ref = writeMembers(ctx, args, 2, args.argc)
     if (ref === -1) return
     const { sets } = ctx.values
     if (ref === 0) createSet(ctx, args, 2, args.argc - 2)

@@ -3,6 +3,8 @@ import type { ServerContext } from '../../engine/context.ts'
 import { SET_INTSET, SET_LISTPACK } from '../../values/set/set.ts'
 import { storeNothing } from '../keys/store-result.ts'
 import { addCommon, bySize } from './intersection.ts'
+import { inheritTimes } from './member-times.ts'
+import { reclaimSets } from './open-set.ts'
 import { beginResult, storeKeys, storeSet } from './result.ts'
 import { readSources } from './sources.ts'
 
@@ -17,6 +19,7 @@ export const sinterstore = command<ServerContext>({
   flags: ['write', 'denyoom'],
   keys: storeKeys('RW'),
   run(ctx, args) {
+    reclaimSets(ctx, args, 2, args.argc)
     const found = readSources(ctx, args, 2, args.argc)
     if (found === null) return
     const sources = bySize(found)
@@ -24,6 +27,7 @@ export const sinterstore = command<ServerContext>({
     const ofIntegers = sources[0]!.sets.encoding === SET_INTSET
     const result = beginResult(ctx, args, 1, ofIntegers ? SET_INTSET : SET_LISTPACK)
     addCommon(sources, result)
+    inheritTimes(sources, result, Math.min)
     storeSet(ctx, args, result, 'sinterstore')
   },
 })

@@ -1,6 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
+import { openVisible } from './open-set.ts'
 
 export const sismember = command<ServerContext>({
   name: 'SISMEMBER',
@@ -17,7 +18,7 @@ export const sismember = command<ServerContext>({
     if (ref === -1) return
     if (ref === 0) return ctx.reply.integer(0)
     const { sets } = ctx.values
-    sets.open(ctx.db)
+    openVisible(ctx, sets)
     ctx.reply.integer(sets.contains(args.buf, args.off[2]!, args.len[2]!) ? 1 : 0)
   },
 })

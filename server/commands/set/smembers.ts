@@ -1,7 +1,9 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
+import { seenAt } from '../hash/reply-fields.ts'
 import { LargeMembers } from './large-members.ts'
+import { openVisible } from './open-set.ts'
 import { replyMembers } from './reply-members.ts'
 
 export const smembers = command<ServerContext>({
@@ -21,10 +23,10 @@ export const smembers = command<ServerContext>({
     if (ref === -1) return
     if (ref === 0) return ctx.reply.set(0)
     const { sets } = ctx.values
-    sets.open(ctx.db)
+    openVisible(ctx, sets)
     const count = sets.length()
     ctx.reply.set(count)
-    if (ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers())
+    if (ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers(seenAt(ctx)))
     else replyMembers(ctx.reply, sets)
   },
 })

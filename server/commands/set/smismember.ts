@@ -1,6 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
+import { openVisible } from './open-set.ts'
 
 export const smismember = command<ServerContext>({
   name: 'SMISMEMBER',
@@ -16,7 +17,7 @@ export const smismember = command<ServerContext>({
     const ref = ctx.read(args, 1, type.set)
     if (ref === -1) return
     const { sets } = ctx.values
-    if (ref !== 0) sets.open(ctx.db)
+    if (ref !== 0) openVisible(ctx, sets)
     ctx.reply.array(args.argc - 2)
     for (let i = 2; i < args.argc; i++) {
       const member = ref !== 0 && sets.contains(args.buf, args.off[i]!, args.len[i]!)

@@ -3,8 +3,10 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import type { Database } from '../../keyspace/database.ts'
-import { type } from '../../values/type-numbers.ts'
+import { isTimedSet, type } from '../../values/type-numbers.ts'
 import { createSet } from './create-set.ts'
+import { demandTimes, setExpiry } from './member-times.ts'
+import { reclaimMembers } from './open-set.ts'
 
 export const smove = command<ServerContext>({
   name: 'SMOVE',
@@ -22,6 +24,7 @@ export const smove = command<ServerContext>({
   run(ctx, args) {
     const { db, reply } = ctx
     const { sets } = ctx.values
+    for (let key = 1; key <= 2; key++) reclaimMembers(ctx, args, key, 3, 4)
     const from = db.write(args, 1)
     const to = db.write(args, 2)
     if (from === 0) return reply.integer(0)
@@ -31,6 +34,7 @@ export const smove = command<ServerContext>({
       sets.open(db)
       return reply.integer(sets.contains(buf, off[3]!, len[3]!) ? 1 : 0)
     }
+    const expiry = isTimedSet(db.records.word0(from)) ? expiryInSource(ctx, args) : 0
     db.writeAgain(args, 1)
     db.changing()
     sets.open(db)
@@ -40,6 +44,7 @@ export const smove = command<ServerContext>({
     ctx.changed(args, 1, 's', 'srem')
     if (emptied) ctx.event(args, 1, 'g', 'del')
     if (arrive(ctx, args)) ctx.changed(args, 2, 's', 'sadd')
+    if (expiry !== 0 || sets.expiry !== 0) carryExpiry(ctx, args, expiry)
     reply.integer(1)
   },
 })
@@ -58,4 +63,27 @@ function arrive(ctx: ServerContext, args: Args): boolean {
     sets.open(db)
   }
   return sets.add(args.buf, args.off[3]!, args.len[3]!)
+}
+
+/**
+ * When the member expires; 0 for never.
+ * @throws NoRoom if the destination cannot store that
+ */
+function expiryInSource({ db, values: { sets } }: ServerContext, args: Args): number {
+  db.peek(args, 1)
+  sets.open(db)
+  const expiry = sets.contains(args.buf, args.off[3]!, args.len[3]!) ? sets.expiry : 0
+  if (expiry !== 0 && db.peek(args, 2) !== 0) {
+    sets.open(db)
+    demandTimes(sets)
+  }
+  return expiry
+}
+
+/** The member's expiry in the source, or the lack of one, replaces that in the open destination. */
+function carryExpiry(ctx: ServerContext, args: Args, expiry: number): void {
+  const { sets } = ctx.values
+  setExpiry(sets, args.buf, args.off[3]!, args.len[3]!, expiry)
+  ctx.db.retime(sets.nextExpiry())
+  ctx.changed(args, 2, 's', expiry === 0 ? 'spersist' : 'sexpire')
 }

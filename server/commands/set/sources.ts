@@ -5,6 +5,7 @@ import type { ServerContext } from '../../engine/context.ts'
 import type { Sets } from '../../values/set/set.ts'
 import type { SetCursor } from '../../values/set/set-cursor.ts'
 import { type } from '../../values/type-numbers.ts'
+import { openVisible } from './open-set.ts'
 
 export interface Source {
   readonly sets: Sets
@@ -35,7 +36,7 @@ export function readSources(
       continue
     }
     const sets = i - first < POOLED ? (pool[i - first] ??= own.another()) : own.another()
-    sets.open(ctx.db)
+    openVisible(ctx, sets)
     sources.push({ sets, ref })
   }
   return sources

@@ -9,9 +9,10 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { deletion } from '../../engine/propagation.ts'
-import { SET_TABLE, type Sets } from '../../values/set/set.ts'
-import { type } from '../../values/type-numbers.ts'
+import type { Sets } from '../../values/set/set.ts'
+import { isTimedSet, type } from '../../values/type-numbers.ts'
 import { LargeMembers } from './large-members.ts'
+import { reclaimSets } from './open-set.ts'
 import { replyMember, replyMembers } from './reply-members.ts'
 import { chosen, WALK_FROM } from './selection.ts'
 
@@ -36,7 +37,7 @@ export const spop = command<ServerContext>({
     const { db, reply } = ctx
     if (args.argc > 3) return reply.error(errors.syntax)
     if (args.argc === 3) return popMany(ctx, args)
-    const ref = ctx.write(args, 1, type.set)
+    const ref = writeSet(ctx, args)
     if (ref === -1) return
     if (ref === 0) return reply.null()
     const { sets } = ctx.values
@@ -52,11 +53,19 @@ export const spop = command<ServerContext>({
   },
 })
 
+/** `ctx.write`, after which the set has no expired members. */
+function writeSet(ctx: ServerContext, args: Args): number {
+  const ref = ctx.write(args, 1, type.set)
+  if (ref === 0 || ref === -1 || !isTimedSet(ctx.db.records.meta)) return ref
+  reclaimSets(ctx, args, 1, 2)
+  return ctx.db.writeAgain(args, 1)
+}
+
 function popMany(ctx: ServerContext, args: Args): void {
   const { db, reply } = ctx
   const asked = args.int64(2)
   if (asked === null || asked < 0n) return reply.error(errors.positive)
-  const ref = ctx.write(args, 1, type.set)
+  const ref = writeSet(ctx, args)
   if (ref === -1) return
   if (ref === 0 || asked === 0n) return reply.set(0)
   const { sets } = ctx.values
@@ -67,14 +76,14 @@ function popMany(ctx: ServerContext, args: Args): void {
   ctx.changed(args, 1, 's', 'spop')
   ctx.dirty += count - 1
   if (count === size) {
-    if (ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers())
+    if (ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers(0))
     else replyMembers(reply, sets)
     db.remove()
     ctx.event(args, 1, 'g', 'del')
     ctx.logAs(deletion(ctx.server.settings.lazyfreeLazyServerDel))?.arg(args, 1)
     return
   }
-  if (sets.encoding !== SET_TABLE || count * WALK_FROM > size) popByWalk(ctx, args, sets, count)
+  if (!sets.isLarge || count * WALK_FROM > size) popByWalk(ctx, args, sets, count)
   else {
     for (let i = 0; i < count; i++) {
       sets.sample(ctx.random)

@@ -7,11 +7,13 @@ import { command, oneKey } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { SET_TABLE, type Sets } from '../../values/set/set.ts'
+import type { Sets } from '../../values/set/set.ts'
 import { type } from '../../values/type-numbers.ts'
+import { seenAt } from '../hash/reply-fields.ts'
 import { readDrawCount } from '../long-argument.ts'
 import { LargeMembers } from './large-members.ts'
 import { MemberDraws } from './member-draws.ts'
+import { openVisible } from './open-set.ts'
 import { replyMember, replyMembers } from './reply-members.ts'
 import { chosen, WALK_FROM } from './selection.ts'
 
@@ -35,7 +37,8 @@ export const srandmember = command<ServerContext>({
     if (ref === -1) return
     if (ref === 0) return ctx.reply.null()
     const { sets } = ctx.values
-    sets.open(ctx.db)
+    openVisible(ctx, sets)
+    if (sets.length() === 0) return ctx.reply.null()
     sets.sample(ctx.random)
     replyMember(ctx.reply, sets)
   },
@@ -49,14 +52,15 @@ function drawMany(ctx: ServerContext, args: Args): void {
   if (ref === -1) return
   if (ref === 0 || asked === 0n) return reply.array(0)
   const { sets } = ctx.values
-  sets.open(ctx.db)
+  openVisible(ctx, sets)
   const size = sets.length()
-  if (asked < 0n) return ctx.replyDraws(new MemberDraws(-asked, ctx.random), size)
+  if (size === 0) return reply.array(0)
+  if (asked < 0n) return ctx.replyDraws(new MemberDraws(-asked, ctx.random, seenAt(ctx)), size)
   const count = Math.min(Number(asked), size)
   reply.array(count)
-  if (count === size && ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers())
+  if (count === size && ctx.mayReplyInPieces(count)) ctx.replyInPieces(new LargeMembers(seenAt(ctx)))
   else if (count === size) replyMembers(reply, sets)
-  else if (sets.encoding !== SET_TABLE || count * WALK_FROM > size) replySome(ctx, sets, count)
+  else if (!sets.isLarge || count * WALK_FROM > size) replySome(ctx, sets, count)
   else drawDistinct(ctx, sets, count)
 }
 

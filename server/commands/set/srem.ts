@@ -1,6 +1,6 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { type } from '../../values/type-numbers.ts'
+import { writeMembers } from './open-set.ts'
 
 export const srem = command<ServerContext>({
   name: 'SREM',
@@ -14,7 +14,7 @@ export const srem = command<ServerContext>({
   history: [['2.4.0', 'Takes several members.']],
   keys: oneKey('RW', 'delete'),
   run(ctx, args) {
-    const ref = ctx.write(args, 1, type.set)
+    const ref = writeMembers(ctx, args, 2, args.argc)
     if (ref === -1) return
     if (ref === 0) return ctx.reply.integer(0)
     const { sets } = ctx.values

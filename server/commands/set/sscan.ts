@@ -1,8 +1,8 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
-import { SET_TABLE } from '../../values/set/set.ts'
 import { type } from '../../values/type-numbers.ts'
 import { type ScanKind, scanCollection } from '../keys/scan-collection.ts'
+import { openVisible } from './open-set.ts'
 import { replyMember } from './reply-members.ts'
 
 export const sscan = command<ServerContext>({
@@ -23,14 +23,14 @@ const kind: ScanKind = {
   open(ctx, args) {
     const ref = ctx.read(args, 1, type.set)
     if (ref === 0 || ref === -1) return ref === 0 ? false : null
-    ctx.values.sets.open(ctx.db)
+    openVisible(ctx, ctx.values.sets)
     return true
   },
-  isLarge: ({ sets }) => sets.encoding === SET_TABLE,
+  isLarge: ({ sets }) => sets.isLarge,
   scan: ({ sets }, cursor, emit) => sets.scan(cursor, emit),
   visit: ({ sets }, place) => sets.show(place),
   walk: ({ sets }, position) => sets.walk(position),
-  element: ({ values }) => values.sets.element,
+  element: ({ values: { sets } }) => (sets.expiry !== 0 && sets.timed.isHidden ? null : sets.element),
   reply: ({ reply, values }) => replyMember(reply, values.sets),
   words: () => 1,
 }

@@ -1,6 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { SET_INTSET } from '../../values/set/set.ts'
+import { inheritTimes } from './member-times.ts'
+import { reclaimSets } from './open-set.ts'
 import { beginResult, storeKeys, storeSet } from './result.ts'
 import { readSources } from './sources.ts'
 import { addAll } from './union.ts'
@@ -16,10 +18,12 @@ export const sunionstore = command<ServerContext>({
   flags: ['write', 'denyoom'],
   keys: storeKeys('OW'),
   run(ctx, args) {
+    reclaimSets(ctx, args, 2, args.argc)
     const sources = readSources(ctx, args, 2, args.argc)
     if (sources === null) return
     const result = beginResult(ctx, args, 1, SET_INTSET)
     addAll(sources, result)
+    inheritTimes(sources, result, Math.max)
     storeSet(ctx, args, result, 'sunionstore')
   },
 })

@@ -12,6 +12,8 @@ import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { TYPE_BITS, TYPE_SHIFT, type } from '../../values/type-numbers.ts'
 import type { Values } from '../../values/values.ts'
 
+const EXPIRING_SOURCE = 'ERR a set with members that expire cannot be an input of this command'
+
 export class Source {
   weight: number
   /** Number of members; 0 for a missing key. */
@@ -34,17 +36,17 @@ export class Source {
     this.isSet = false
   }
 
-  /** Opens a key; false when it holds another type. */
-  open(ctx: ServerContext, args: Args, i: number): boolean {
+  /** Opens a key; returns the error if it cannot be a source. */
+  open(ctx: ServerContext, args: Args, i: number): string | null {
     this.weight = 1
     this.length = 0
-    if (ctx.db.read(args, i) === 0) return true
+    if (ctx.db.read(args, i) === 0) return null
     const kind = (ctx.db.records.meta & TYPE_BITS) >>> TYPE_SHIFT
     this.isSet = kind === type.set
     if (this.isSet) this.openSet(ctx)
     else if (kind === type.zset) this.openSortedSet(ctx)
-    else return false
-    return true
+    else return errors.wrongType
+    return this.isSet && this.sets.nextExpiry() !== 0 ? EXPIRING_SOURCE : null
   }
 
   private openSet(ctx: ServerContext): void {
@@ -94,8 +96,9 @@ export function openSources(ctx: ServerContext, args: Args, first: number, count
   const sources: Source[] = []
   for (let i = 0; i < count; i++) {
     const source = (pool[i] ??= new Source(ctx.values))
-    if (!source.open(ctx, args, first + i)) {
-      ctx.reply.error(errors.wrongType)
+    const error = source.open(ctx, args, first + i)
+    if (error !== null) {
+      ctx.reply.error(error)
       return null
     }
     sources.push(source)

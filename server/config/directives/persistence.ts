@@ -12,6 +12,7 @@ const dialect = oneOf([
   'redis-7.4',
   'redis-8.6',
   'redis-8.8',
+  'redis-8.12',
   'valkey-8',
   'valkey-9',
   'valkey-9.0',

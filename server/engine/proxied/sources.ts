@@ -43,6 +43,13 @@ const wholeHash: Finder = (args, value, ctx) => {
   return (hidesFields ? again('strings') : unordered('pairs'))(args, value, ctx)
 }
 
+const wholeSet: Finder = (args, value, ctx) => {
+  // An empty reply may come from no set at all.
+  const hidesMembers =
+    value.length > VALUE_MIN && isPast(ctx.server.keyspace.state, ctx.values.sets.nextExpiry())
+  return (hidesMembers ? again('strings') : unordered('members'))(args, value, ctx)
+}
+
 const oldString: Finder = (args, value) => [{ words: ['GET', args.text(1)], value, likeness: 'exact' }]
 
 /** Options are taken for fields too, which only adds to the yield. */
@@ -81,7 +88,7 @@ const FINDERS: [names: string, Finder][] = [
   ['zrange zrangebyscore zrevrange zrevrangebyscore', again('exact')],
   ['json.get json.mget arget armget argetrange ts.range ts.revrange', again('exact')],
   ['hgetall', wholeHash],
-  ['smembers', unordered('members')],
+  ['smembers', wholeSet],
   // A client may pair their elements.
   ['hkeys hvals', again('strings')],
   ['getex getdel getset set', oldString],

@@ -7,16 +7,31 @@
  * The time in the index is never later than the hash's own, unless the hash is `isInTransit`. It may be
  * earlier (0 for a hash that has just come into the database) and is corrected when the hash reaches the top,
  * so most changes of a hash cost nothing here.
+ *
+ * Sets whose members may expire are stored as such hashes, and are here too.
  */
 import { TimeHeap } from '../../memory/time-heap.ts'
+import { isTimedSet } from '../../values/type-numbers.ts'
 import type { Records } from '../records.ts'
 
 export class FieldExpiryIndex extends TimeHeap {
+  /** How many of the entries are sets. */
+  sets = 0
   private readonly records: Records
 
   constructor(records: Records) {
     super(records.arena)
     this.records = records
+  }
+
+  protected override insert(ref: number, time: number): void {
+    if (isTimedSet(this.records.word0(ref))) this.sets++
+    super.insert(ref, time)
+  }
+
+  override remove(ref: number): void {
+    if (isTimedSet(this.records.word0(ref)) && this.slotOf(ref) >= 0) this.sets--
+    super.remove(ref)
   }
 
   protected slotOf(ref: number): number {

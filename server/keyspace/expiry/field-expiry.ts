@@ -1,10 +1,12 @@
 /**
  * Expired fields of hashes: who still sees them, and how they are deleted. As with keys, a replica and a
  * paused server only hide them; our primary's stream and data that is being loaded see them as they are.
+ * The same code serves the members of sets, which `Hashes` opens as fields without values.
  */
 
 import { hasPassed } from '../../values/has-passed.ts'
 import type { Hashes } from '../../values/hash/hash.ts'
+import { isTimedSet } from '../../values/type-numbers.ts'
 import type { Database } from '../database.ts'
 import type { KeyspaceState } from '../keyspace-state.ts'
 
@@ -33,7 +35,7 @@ export function tellReclaimed(
   hashes: Hashes,
   fields: Uint8Array[],
 ): void {
-  const { bytes, keyAt, keyLength } = db.records
+  const { bytes, keyAt, keyLength, meta } = db.records
   const key = Buffer.from(bytes.subarray(keyAt, keyAt + keyLength))
   const gone = hashes.length() === 0
   if (gone) {
@@ -41,5 +43,5 @@ export function tellReclaimed(
     db.remove()
   }
   state.expiredFields += fields.length
-  state.events.fieldsExpired(db.index, key, fields, gone)
+  state.events.fieldsExpired(db.index, key, fields, gone, isTimedSet(meta))
 }

@@ -10,7 +10,7 @@ import { BlockCopies } from '../../memory/block-copies.ts'
 import { collectionType, storedType } from '../../rdb/types/all.ts'
 import { type EntryHead, type Image, type Shape, shapeOfElements } from '../../rdb/write/image.ts'
 import { defaultLimits } from '../../values/limits.ts'
-import { typeOf } from '../../values/type-numbers.ts'
+import { layoutOf } from '../../values/type-numbers.ts'
 import { readRoot } from '../../values/value-owner.ts'
 import { Values } from '../../values/values.ts'
 import type { Records } from '../records.ts'
@@ -43,7 +43,7 @@ export class CollectionCopies {
     const at = blocks.count
     // Reserves an entry for the number of parts, which is not known yet.
     blocks.list(0)
-    if (!collectionType(typeOf(meta)).copyBlocks(blocks, readRoot(valueBytes, valueAt))) return -1
+    if (!collectionType(layoutOf(meta)).copyBlocks(blocks, readRoot(valueBytes, valueAt))) return -1
     blocks.refs[at] = blocks.count - at - 1
     return at
   }
@@ -52,7 +52,7 @@ export class CollectionCopies {
   take(meta: number, refs: Int32Array): boolean {
     const { blocks } = this
     blocks.clear()
-    const { copyPart } = collectionType(typeOf(meta))
+    const { copyPart } = collectionType(layoutOf(meta))
     return refs.every(ref => copyPart(blocks, ref))
   }
 

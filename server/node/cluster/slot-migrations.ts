@@ -13,6 +13,7 @@ import { chunkListOf, WHOLE_PAYLOAD_MAX } from '../../persistence/commands/chunk
 import { commandForm } from '../../persistence/commands/command-image.ts'
 import { CommandWriter } from '../../persistence/commands/command-writer.ts'
 import { chunkRefusal } from '../../replication/chunk-refusal.ts'
+import { laterWriteRefusal } from '../../replication/replica-dialect.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { Background } from '../../scheduler/background.ts'
 import type { ServerCron } from '../../scheduler/server-cron.ts'
@@ -49,6 +50,7 @@ export function createSlotMigrations(
     shardLog: shardLogOf(parts, cluster, shard),
     chunkList: chunkListOf,
     chunkRefusal: () => chunkRefusal(engine.server, replication.primary.peers),
+    laterRefusal: command => laterWriteRefusal(engine.server, replication.primary.peers, command),
     commandStream(sink, id) {
       const chunking = id === null ? null : { above: WHOLE_PAYLOAD_MAX, id }
       const writer = new CommandWriter(sink, mayLogEval(engine.server.store), chunking)

@@ -18,7 +18,7 @@ export interface LackedType {
   readonly skip?: () => RdbValueRun
 }
 
-type Item = 'length' | 'time' | 'string' | Repeated
+type Item = 'length' | 'string' | Repeated
 
 /** A count, and so many times these items. */
 interface Repeated {
@@ -33,13 +33,8 @@ function lacked(name: string, ...layout: Item[]): LackedType {
 }
 
 const GCRA = lacked('gcra', 'length')
-/** In the order of their numbers, which follow those of the types that we have. */
-const OF_REDIS = [
-  lacked(BITMAP, 'length', 'string'),
-  lacked(EXPIRING_SET, 'time', 'string'),
-  lacked(EXPIRING_SET, 'time', { each: ['length', 'string'] }),
-  GCRA,
-]
+/** In the order of their numbers, which follow those of hashes with templates. We have the two between. */
+const OF_REDIS = [lacked(BITMAP, 'length', 'string'), null, null, GCRA]
 const PATH_HASH = lacked('pathhash', { each: ['string', { each: ['string', 'string'] }] })
 
 /** The type, if this version has or may have it and we lack it; otherwise null. */
@@ -52,7 +47,7 @@ export function lackedType(type: number, version: number): LackedType | null {
   )
 }
 
-function lackedIn(version: number): readonly LackedType[] {
+function lackedIn(version: number): readonly (LackedType | null)[] {
   if (version > VERSION_COMMANDS) return [PATH_HASH, { name: EXPIRING_SET }]
   if (version === VERSION_COMMANDS) return [PATH_HASH]
   if (version === VERSION_VALKEY || version < VERSION_TEMPLATES) return []
@@ -83,7 +78,6 @@ class LayoutRun implements RdbValueRun {
       const item = list.items[list.read % list.items.length]!
       if (list.read === list.all) open.pop()
       else if (item === 'length') cursor.length()
-      else if (item === 'time') cursor.skip(8)
       else if (item === 'string') cursor.string(this.skipped)
       else open.push({ items: item.each, read: 0, all: item.each.length * cursor.length() })
       list.read++

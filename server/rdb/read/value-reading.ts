@@ -155,6 +155,6 @@ function time(cursor: RdbCursor): number {
 
 /** Returns `ms` if it is a valid expiry of a field. */
 export function validTime(cursor: RdbCursor, ms: number, at: number): number {
-  if (!(ms >= 0 && ms <= TIME_MAX)) cursor.fail(`impossible expiry ${ms} of a hash field`, at)
+  if (!(ms >= 0 && ms <= TIME_MAX)) cursor.fail(`impossible expiry ${ms} of a hash field or set member`, at)
   return ms
 }

@@ -19,7 +19,7 @@ export class LargeHash {
   /** Expiry of the loaded entry, 0 for never. */
   expiry: number
   private readonly arena: Arena
-  private readonly table: MemberTable
+  readonly table: MemberTable
   private readonly heap: FieldHeap
   private timed: boolean
   /** The entry that `find` found, 0 after a miss. */
@@ -242,7 +242,7 @@ export class LargeHash {
   }
 }
 
-function isExpiring(bytes: Uint8Array, ref: number): boolean {
+export function isExpiring(bytes: Uint8Array, ref: number): boolean {
   return bytes[byteIndex(ref)]! >= EXPIRING
 }
 

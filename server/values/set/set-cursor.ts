@@ -43,7 +43,10 @@ export class SetCursor {
     if (this.visited === this.length) return false
     if (sets.encoding === SET_TABLE) this.nextEntry()
     else if (sets.encoding === SET_INTSET) sets.readInteger((this.place = this.visited), integer)
-    else this.position = sets.walk((this.place = this.position))
+    else {
+      this.position = sets.walk(this.position)
+      this.place = sets.place
+    }
     this.visited++
     return true
   }

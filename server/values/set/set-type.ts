@@ -1,5 +1,6 @@
 /** The value type for sets. */
 
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { cloneMembers } from '../table/clone-members.ts'
 import { MemberCompactor } from '../table/compact-members.ts'
 import { copyEntry, copyMembers } from '../table/copy-members.ts'
@@ -10,18 +11,25 @@ import { LARGE, VARIANT } from '../value-owner.ts'
 import { HINT_MAX, type ValueType } from '../value-type.ts'
 import { SET_INTSET, SET_TABLE } from './set.ts'
 
+const MEMBER_EXPIRES_MARK = latin1Bytes('!!sexpire!!')
+
 export const setType: ValueType = {
   number: type.set,
   name: 'set',
   encoding({ meta }) {
-    if ((meta & VARIANT) !== 0) return 'intset'
-    return (meta & LARGE) !== 0 ? 'hashtable' : 'listpack'
+    if ((meta & LARGE) !== 0) return 'hashtable'
+    return (meta & VARIANT) !== 0 ? 'intset' : 'listpack'
   },
   digest(digest, { sets }, owner) {
     const { element } = sets
     sets.open(owner)
     for (let p = sets.walk(0); p >= 0; p = sets.walk(p)) {
       xor(digest, element.bytes, element.off, element.off + element.len)
+      if (sets.expiry === 0) continue
+      xor(
+        digest,
+        Buffer.concat([MEMBER_EXPIRES_MARK, element.bytes.subarray(element.off, element.off + element.len)]),
+      )
     }
   },
   collection: {

@@ -1,7 +1,7 @@
 /**
  * Sets: an intset while there are only integers, and few of them; a listpack while there are few and short
  * members; else a member table. The conversions happen as in Redis 7.2, and as there a set never changes back
- * by itself.
+ * by itself. A set whose members may expire has a form of its own (`timed-members.ts`).
  *
  * One object serves all sets of a keyspace, one after the other; a command that reads several at the same
  * time creates further ones (`another`). A set that was opened for reading stays valid while other keys are
@@ -50,11 +50,13 @@ import {
   intsetRead,
   intsetRemoveAt,
 } from './intset.ts'
+import { TimedMembers } from './timed-members.ts'
 
 /** Encoding bits of a record that contains a set. */
 export const SET_LISTPACK = 0
 export const SET_INTSET: number = VARIANT
 export const SET_TABLE: number = LARGE
+export const SET_TIMED: number = ENCODING
 
 /** The largest size of a listpack in bytes. */
 const LISTPACK_MAX = 2 ** 30
@@ -68,11 +70,12 @@ export class Sets {
   readonly element: Slice
   /** Position of that member, for `removeAt`; valid until the set changes. */
   place: number
-  /** SET_LISTPACK, SET_INTSET or SET_TABLE. */
+  /** SET_LISTPACK, SET_INTSET, SET_TABLE or SET_TIMED. */
   encoding: number
   readonly table: MemberTable
   /** For tables that are not open: to free and measure them. */
   private idle: MemberTable | null
+  private timedMembers: TimedMembers | null
   private owner: ValueOwner
   private bytes: Uint8Array
   private at: number
@@ -88,6 +91,7 @@ export class Sets {
     this.encoding = SET_LISTPACK
     this.table = new MemberTable(arena, SET_KIND)
     this.idle = null
+    this.timedMembers = null
     this.owner = NO_OWNER
     this.bytes = NO_OWNER.records.valueBytes
     this.at = 0
@@ -105,6 +109,27 @@ export class Sets {
     this.owner = owner
     this.reload()
     if (this.encoding === SET_TABLE) this.table.open(readRoot(this.bytes, this.at))
+    else if (this.encoding === SET_TIMED) this.timed.open(owner)
+  }
+
+  /** The open set, if that is SET_TIMED. */
+  get timed(): TimedMembers {
+    this.timedMembers ??= new TimedMembers(this.arena, this.element)
+    return this.timedMembers
+  }
+
+  /** When the member that was found or loaded last expires, ms since 1970; 0 for never. */
+  get expiry(): number {
+    return this.encoding === SET_TIMED ? this.timed.hash.expiry : 0
+  }
+
+  /** When the next member expires; 0 for never. */
+  nextExpiry(): number {
+    return this.encoding === SET_TIMED ? this.timed.hash.nextExpiry() : 0
+  }
+
+  get isLarge(): boolean {
+    return (this.encoding & LARGE) !== 0
   }
 
   private reload(): void {
@@ -149,7 +174,7 @@ export class Sets {
    * them.
    */
   expect(hint: number): void {
-    if (this.encoding === SET_TABLE) return
+    if (this.isLarge) return
     const { limits } = this
     const max = this.encoding === SET_INTSET ? limits.setMaxIntsetEntries : limits.setMaxListpackEntries
     if (hint > max) this.toTable(hint)
@@ -157,12 +182,14 @@ export class Sets {
 
   length(): number {
     if (this.encoding === SET_TABLE) return this.table.count
+    if (this.encoding === SET_TIMED) return this.timed.length()
     return this.encoding === SET_INTSET ? intsetLength(this.bytes, this.at) : lpCount(this.bytes, this.at)
   }
 
   contains(buf: Uint8Array, off: number, len: number): boolean {
     if (this.encoding === SET_TABLE) return this.table.find(buf, off, len) !== 0
     if (this.encoding === SET_LISTPACK) return this.findPacked(buf, off, len) >= 0
+    if (this.encoding === SET_TIMED) return this.timed.contains(buf, off, len)
     return this.integer.parse(buf, off, len) && this.containsInteger(this.integer)
   }
 
@@ -199,6 +226,7 @@ export class Sets {
     }
     if (this.encoding === SET_LISTPACK)
       return this.findPacked(buf, off, len) < 0 && this.addPacked(buf, off, len)
+    if (this.encoding === SET_TIMED) return this.timed.add(buf, off, len, 0)
     if (!this.integer.parse(buf, off, len)) {
       this.addText(buf, off, len)
       return true
@@ -271,6 +299,7 @@ export class Sets {
       this.removeAt(p - this.at)
       return true
     }
+    if (this.encoding === SET_TIMED) return this.timed.remove(buf, off, len)
     if (!this.integer.parse(buf, off, len)) return false
     const index = intsetFind(this.bytes, this.at, this.integer)
     if (index < 0) return false
@@ -285,6 +314,7 @@ export class Sets {
       this.table.remove()
       return
     }
+    if (this.encoding === SET_TIMED) return this.timed.removeAt(place)
     if (this.encoding === SET_LISTPACK) {
       lpSplice(this.owner, place, lpEntrySize(this.bytes, this.at + place), 1, 0, 0)
     } else intsetRemoveAt(this.owner, place)
@@ -312,6 +342,11 @@ export class Sets {
       this.place = position
       return position + 1
     }
+    if (this.encoding === SET_TIMED) {
+      const next = this.timed.walk(position)
+      this.place = this.timed.hash.table.walked
+      return next
+    }
     const p = this.at + (position === 0 ? LP_HEADER : position)
     if (this.bytes[p] === LP_END) return -1
     lpRead(this.bytes, p, element)
@@ -326,20 +361,16 @@ export class Sets {
 
   /** Loads a random member into `element`; the set must not be empty. */
   sample(random: Random): void {
-    if (this.encoding === SET_TABLE) {
-      this.loadEntry(this.table.sample(random))
-      return
-    }
-    if (this.encoding === SET_INTSET) {
-      this.walk(random.below(intsetLength(this.bytes, this.at)))
-      return
-    }
-    this.walk(lpSeek(this.bytes, this.at, random.below(lpCount(this.bytes, this.at))) - this.at)
+    if (this.encoding === SET_TABLE) this.loadEntry(this.table.sample(random))
+    else if (this.encoding === SET_INTSET) this.walk(random.below(intsetLength(this.bytes, this.at)))
+    else if (this.encoding === SET_TIMED) this.show(this.timed.sample(random))
+    else this.walk(lpSeek(this.bytes, this.at, random.below(lpCount(this.bytes, this.at))) - this.at)
   }
 
   /** Loads the member at a place of the open set into `element`. */
   show(place: number): void {
     if (this.encoding === SET_TABLE) this.loadEntry(place)
+    else if (this.encoding === SET_TIMED) this.timed.load((this.place = place))
     else this.walk(place)
   }
 
@@ -353,7 +384,7 @@ export class Sets {
 
   /** One step of SSCAN over a table; emits places for `show`; see `MemberTable.scan`. */
   scan(cursor: number, emit: (place: number) => void): number {
-    return this.table.scan(cursor, emit)
+    return (this.encoding === SET_TIMED ? this.timed.hash : this.table).scan(cursor, emit)
   }
 
   // Encodings
@@ -372,6 +403,19 @@ export class Sets {
       table.insert(element.bytes, element.off, element.len, 0)
     }
     this.store(root)
+  }
+
+  /** Enables the set to store expiries, permanently. This copies every member. */
+  makeTimed(): void {
+    if (this.encoding === SET_TIMED) return
+    const { element, owner, timed } = this
+    const root = timed.hash.create(this.length(), true)
+    for (let p = this.walk(0); p !== -1; p = this.walk(p))
+      timed.add(element.bytes, element.off, element.len, 0)
+    if (this.encoding === SET_TABLE) this.freeTable()
+    this.store(root)
+    timed.hash.makeTimed(owner)
+    this.open(owner)
   }
 
   /** Converts an intset or a table to a listpack. */

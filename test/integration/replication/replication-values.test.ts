@@ -131,6 +131,32 @@ function testPairing(first: Kind, second: Kind): void {
 describe('holdfast with holdfast as its replica', () => testPairing('holdfast', 'holdfast'))
 describe.each(mixedPairings)('%s with %s as its replica', { tags: 'release' }, testPairing)
 
+test('members that expire reach a replica while they change, and its files', async () => {
+  const primary = await start('holdfast', base)
+  const replica = await start('holdfast', base + 1, '--enable-debug-command', 'yes')
+  const members = Array.from({ length: MEMBERS }, (_, i) => `m${i}`)
+  await primary.ask('SADD', 'large', ...members)
+  await primary.ask('SPEXPIREAT', 'large', 4102444800000, 'MEMBERS', 2, 'm1', 'm2')
+  for (let i = 0; i < 200; i++)
+    await primary.ask('SADDEX', `small:${i}`, 'EX', 9000 + i, 'MEMBERS', 2, i, 'a')
+  let isLinked = false
+  const linking = follow(replica, primary).then(() => (isLinked = true))
+  for (let i = 3; !isLinked; i = 3 + (i % 1000)) {
+    await primary.ask('SADDEX', 'large', 'PX', i % 2 === 0 ? 1 : 9_000_000, 'MEMBERS', 1, `m${i}`)
+  }
+  await linking
+  await primary.ask('SADDEX', 'brief', 'PX', 1, 'MEMBERS', 1, 'a')
+  await until(
+    'the set is deleted',
+    () => primary.ask('EXISTS', 'brief'),
+    there => there === 0,
+  )
+  await same(primary, replica)
+  await replica.ask('DEBUG', 'RELOAD')
+  await same(primary, replica)
+  expect(await replica.ask('SPEXPIRETIME', 'large', 'MEMBERS', 2, 'm0', 'm1')).toEqual([-1, 4102444800000])
+})
+
 test('fields that expire go to a replica of ours, with their times', async () => {
   const primary = await start('holdfast', base)
   const replica = await start('holdfast', base + 1)

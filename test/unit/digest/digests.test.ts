@@ -51,6 +51,7 @@ test.each([
   'RPUSH k <ab c|a bc>',
   'RPUSH k 9000*(element#); LSET k 5000 <a|b>',
   'SADD k 5000*(m#) <a|b>',
+  'SADD k 5000*(#); SPEXPIREAT k 900000000000<0|1> MEMBERS 1 7',
   'HSET k <a 1 b 2|a 2 b 1>',
   'HSET k a 1; HPEXPIREAT k 900000000000<0|1> FIELDS 1 a',
   'HSET k 5000*(# v); HPEXPIREAT k 900000000000<0|1> FIELDS 1 7',

@@ -19,7 +19,7 @@ import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { SyncLoader } from '../../../server/replication/sync-loader.ts'
 import { Slice } from '../../../server/values/slice.ts'
 import { StreamId } from '../../../server/values/stream/stream-id.ts'
-import { type } from '../../../server/values/type-numbers.ts'
+import { layoutOf, type } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
@@ -80,6 +80,7 @@ export class Subject {
     }
     const timed = Array.from({ length: 200 }, (_, n) => `field ${n * 3}`)
     this.say('HPEXPIRE', 'hash1', 9_000_000, 'FIELDS', timed.length, ...timed)
+    this.say('SADDEX', 'set1', 'PX', 9_000_000, 'MEMBERS', timed.length, ...timed)
     for (let i = 0; i < 300; i++) this.say('SET', `key${i}`, i)
   }
 
@@ -155,6 +156,17 @@ export class Subject {
         ['SREM', key, ...this.run('added', n)],
         ['SREM', key, ...this.members(n)],
         ['SPOP', key],
+        [
+          'SADDEX',
+          key,
+          'PX',
+          1 + this.random.below(100_000),
+          'MEMBERS',
+          2,
+          `field ${n}`,
+          ...this.members(n).slice(0, 1),
+        ],
+        ['SPERSIST', key, 'MEMBERS', 1, `field ${3 * this.random.below(200)}`],
         ['SPOP', key, 1 + this.random.below(100)],
         ['SPOP', key, this.random.below(6) === 0 ? size - this.random.below(20) : 1],
         ['SMOVE', key, this.pick('set0', 'set1'), `member ${n} ${'y'.repeat(n % 60)}`],
@@ -364,7 +376,7 @@ export function contents(keyspace: Keyspace): string {
       const key = `${db.index} ${records.bytes.subarray(records.keyAt, records.keyAt + records.keyLength)}`
       if (records.expireAt >= 0) times.push(`${key} ${records.expireAt}`)
       if (records.type(ref) === type.stream) times.push(`${key} ${besideEntries(keyspace, db)}`)
-      if (records.type(ref) !== type.hash) return
+      if (layoutOf(records.meta) !== type.hash) return
       const { hashes } = others
       hashes.open(db)
       for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) {

@@ -209,8 +209,6 @@ test.each([
 
 test.each<[string, number, Part[]]>([
   ['bitmap', 33, [9, 'containers']],
-  ['set with members that expire', 34, [...EXPIRING.slice(1), listpack('m', 0)]],
-  ['set with members that expire', 35, [...EXPIRING.slice(1), 2, 1, 'm', 0, 'n']],
   ['gcra', 36, [0x40, 200]],
 ])(
   'the type %s (%i) is refused by name, and skipped where no command can write to it',
@@ -229,6 +227,20 @@ test.each<[string, number, Part[]]>([
     )
   },
 )
+
+test.each<[number, Part[]]>([
+  [34, [...EXPIRING.slice(1), listpack('m', 2 ** 42, 7, 0)]],
+  [35, [...EXPIRING.slice(1), 2, 1, 'm', 0, 0xc0, 7]],
+])('a set with members that expire, of type %i', (type, value) => {
+  const times = `*2\r\n:${2 ** 42}\r\n:-1`
+  expect(loaded(file('REDIS0017', type, 's', ...value))('SPEXPIRETIME s MEMBERS 2 m 7')).toBe(times)
+  const commands = [
+    ['RESTORE', 's', '0', unsummed(17, type, ...value)],
+    'SADDEX s PXAT 9 MEMBERS 1 old'.split(' '),
+  ]
+  const group = startedFrom(commands.map(words => request(words)).join(''))
+  expect(answers(group, 'SPEXPIRETIME s MEMBERS 2 m 7', 'SISMEMBER s old')).toEqual([times, ':0'])
+})
 
 test.each([1, 2, 4, 8])('a count-min sketch with counters of %i bytes', cell => {
   const sketch = (counter: string) =>

@@ -80,6 +80,7 @@ export function string(bytes: Uint8Array | string): Buffer {
 /** A listpack of small numbers and of texts shorter than 64 bytes, each unchanged, canonical or not. */
 export function listpack(...entries: (string | number)[]): Buffer {
   const parts = entries.map(entry => {
+    if (typeof entry === 'number' && entry > 255) return Buffer.from([0xf4, ...int64(entry), 9])
     if (typeof entry === 'number') return Buffer.from([entry, 1])
     const text = Buffer.from(entry, 'latin1')
     return Buffer.concat([Buffer.from([0x80 | text.length]), text, Buffer.from([text.length + 1])])

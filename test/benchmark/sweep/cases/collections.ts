@@ -68,6 +68,13 @@ const set = cases(`
   SADD new@ <<$k>>
   SREM set~ m:$i
   SMOVE set~ new~ m:$i
+  SADDEX set~ EX 10000 MEMBERS 1 new:$i
+  SEXPIRE|SPEXPIRE set~ 10000000 MEMBERS 1 m:$i
+  SEXPIREAT set~ 4000000000 MEMBERS 1 m:$i
+  SPEXPIREAT set~ 4000000000000 MEMBERS 1 m:$i
+  STTL|SPTTL|SEXPIRETIME|SPEXPIRETIME ttlset MEMBERS 1 m:$any
+  SPERSIST ttlset~ MEMBERS 1 m:$i
+  SMEMBERS ttlset
   SPOP set~
   SPOP set@ $half
   SINTER|SUNION|SDIFF set set2

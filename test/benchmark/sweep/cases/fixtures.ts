@@ -34,6 +34,7 @@ export const fixtures: Record<string, Fixture> = {
   list: filled('RPUSH $key', k => [`e:${k}`]),
   numbers: filled('RPUSH $key', (k, n) => [shuffled(k, n)]),
   set: filled('SADD $key', k => [`m:${k}`]),
+  ttlset: filled('SADDEX $key', k => ['EX', 100_000 + k, 'MEMBERS', 1, `m:${k}`], 1),
   set2: filled('SADD $key', (k, n) => [`m:${k + n / 2}`]),
   few: fewer(
     1000,
