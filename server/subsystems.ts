@@ -80,6 +80,11 @@ type RareCommand =
 /** Code of commands that is loaded at its first use. */
 export interface LazyCode {
   arrays(): { replyMatches: Run; replyTotal: Run }
+  blessings(): {
+    changeBlessing(ctx: NodeContext, args: Args, isBlessed: boolean): void
+    replyBlessing: Run
+    scanBlessed: Run
+  }
   readonly checks: LoadChecks
   cluster(): Record<LazySubcommand, (ctx: NodeContext, args: Args, cluster: Cluster) => void> & {
     assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void

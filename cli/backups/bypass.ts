@@ -71,9 +71,17 @@ export class BypassingLoader extends RdbLoader {
 
   override resizeDb(): void {}
 
-  override string(key: ByteSlice, value: ByteSlice, expireAtMs: number): void {
+  override string(
+    key: ByteSlice,
+    value: ByteSlice,
+    expireAtMs: number,
+    _idleSeconds: number,
+    _freq: number,
+    isBlessed: boolean,
+  ): void {
     const { writer, takes } = this.bypass
-    if (this.isNamed(key.bytes, key.off, key.len)) return super.string(key, value, expireAtMs, -1, -1)
+    if (isBlessed || this.isNamed(key.bytes, key.off, key.len))
+      return super.string(key, value, expireAtMs, -1, -1, isBlessed)
     if (!takes(this.selected, key.bytes, key.off, key.len)) return
     if (expireAtMs >= 0) writer.expireMs(expireAtMs)
     writer.key(TYPE_STRING, key.bytes, key.off, key.len)

@@ -41,6 +41,8 @@ export function readInfo(reply: string | Fields) {
     ...processIn(f),
     ...replicationIn(f),
     ...dataIn(f),
+    /** The keys that are never evicted; NaN if the server does not tell. */
+    blessedKeys: Number(f.blessed_keys),
     ...deploymentIn(f),
     link: f.master_link_status === undefined ? null : linkIn(f),
     /** Null for Redis, Valkey and the releases without quorum writes. */

@@ -7,12 +7,14 @@ import {
 } from '../../server/persistence/commands/chunk-commands.ts'
 import { TYPE_MODULE_2, typeName } from '../../server/rdb/rdb-format.ts'
 import { slotOfName } from '../../shared/bytes/key-slot.ts'
-import { TOO_LARGE } from '../tools/connect/values.ts'
+import { errorIn, listIn, TOO_LARGE } from '../tools/connect/values.ts'
 import { Builder } from './builder.ts'
 import { KeyTask } from './key-task.ts'
 import { runReaders } from './readers/run.ts'
 import { Batch } from './side.ts'
 import { type Means, NEVER, readWhole, type Whole } from './whole.ts'
+
+const NO_KEY = 'ERR no such key'
 
 /** A peer accepts these from another release, and may crash when it reads them (docs/internals/rdb.md). */
 function mayHaveEdges({ form, data }: Whole): boolean {
@@ -38,7 +40,9 @@ export class Copy extends KeyTask {
       else pairs.push(key, data)
     }
     if (pairs.length > 1) batch.add(pairs[1]!, pairs)
-    return [...rest, ...(await route.write(batch)).keys()]
+    const left = [...rest, ...(await route.write(batch)).keys()]
+    await this.copyBlessings(values.map(({ key }) => key))
+    return left
   }
 
   protected async whole(keys: readonly string[], means: Means): Promise<string[]> {
@@ -66,6 +70,25 @@ export class Copy extends KeyTask {
       batch.add(key, ['UNLINK', key])
     }
     await afterStep()
+    await this.copyBlessings(keys)
+  }
+
+  /** No value includes the mark of BLESS. A key that either side lacks by now is passed over. */
+  private async copyBlessings(keys: readonly string[]): Promise<void> {
+    const { route, db, faults } = this
+    const { source, target } = route
+    if (!source.can.bless) return
+    const [atSource, atTarget] = await Promise.all([source.hasBlessedKeys(), target.hasBlessedKeys()])
+    if (!atSource && !atTarget) return
+    const batch = new Batch(target, db)
+    for (const [at, flags] of (await source.askEach(db, ['BLESS', 'GET'], keys)).entries()) {
+      const [key, error] = [keys[at]!, errorIn(flags)]
+      if (error !== null && error !== NO_KEY) faults.set(key, `copied without its blessing: ${error}`)
+      else if (listIn(flags).length > 0) batch.add(key, ['BLESS', 'SET', key, 'NO-EVICT'])
+      else if (atTarget) batch.add(key, ['BLESS', 'CLEAR', key, 'NO-EVICT'])
+    }
+    for (const [key, error] of await route.write(batch))
+      if (error !== NO_KEY) faults.set(key, `copied without its blessing: ${error}`)
   }
 
   private addPayload(batch: Batch, { key, data, expiry }: Whole): void {

@@ -47,6 +47,7 @@ export class Side {
     tellExpiryTime: false,
     expireFields: false,
     expireMembers: false,
+    bless: false,
     spareAccessTimes: false,
   }
   /** The version of Redis that it claims; NaN if it does not tell. */
@@ -102,6 +103,7 @@ export class Side {
     this.can.tellExpiryTime = await allows('PEXPIRETIME', key)
     this.can.expireFields = !isLacking(await refusal('HPEXPIRETIME', key))
     this.can.expireMembers = !isLacking(await refusal('SPEXPIRETIME', key))
+    this.can.bless = !isLacking(await refusal('BLESS', 'GET', key))
     const before = wallMs()
     const { redisVersion, timeMs } = (await this.infos('server'))[0]!
     this.major = Number.parseInt(String(redisVersion ?? pairsIn(await this.probe(0, 'HELLO')).version), 10)
@@ -244,6 +246,11 @@ export class Side {
     const hasNone = ({ databases }: Info): boolean =>
       databases.some(each => each.db === db && each.withExpiringFields === 0)
     return !(await Promise.all(this.shardsOf(db).map(shard => this.info(shard, 'keyspace')))).every(hasNone)
+  }
+
+  /** Whether a key may have the mark of BLESS. */
+  async hasBlessedKeys(): Promise<boolean> {
+    return this.can.bless && (await this.infos()).some(({ blessedKeys }) => blessedKeys !== 0)
   }
 
   get expiryCommand(): string {

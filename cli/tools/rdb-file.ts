@@ -39,6 +39,8 @@ export interface Visited {
   key: ByteSlice
   /** Milliseconds since 1970, -1 for never. */
   expireAtMs: number
+  /** It is never evicted (BLESS). */
+  isBlessed: boolean
   /** The least memory that the key and its value take. */
   bytes: number
   /** A string's bytes, or the record of a collection. */
@@ -199,7 +201,7 @@ function readerFor(
   const idle = keyspace.arena.used
   const now = wallMs()
   const [name, record] = [new ByteSlice(), { values, owner }]
-  const visited: Visited = { db: 0, key: name, expireAtMs: -1, bytes: 0, value: record }
+  const visited: Visited = { db: 0, key: name, expireAtMs: -1, isBlessed: false, bytes: 0, value: record }
   const found = (
     type: string,
     key: ByteSlice,
@@ -216,7 +218,8 @@ function readerFor(
     contents.count(type, visited, now)
     visit(visited)
   }
-  const collection = ({ key, expireAtMs }: RdbEntry) => {
+  const collection = ({ key, expireAtMs, isBlessed = false }: RdbEntry) => {
+    visited.isBlessed = isBlessed
     name.bytes = key
     name.len = key.length
     found(typeName(record.values, owner), name, expireAtMs, keyspace.arena.used - idle, record)
@@ -238,7 +241,10 @@ function readerFor(
       visited.db = number
     },
     resizeDb() {},
-    string: (key, value, expireAtMs) => found('string', key, expireAtMs, key.len + value.len, value),
+    string(key, value, expireAtMs, _idleSeconds, _freq, isBlessed) {
+      visited.isBlessed = isBlessed
+      found('string', key, expireAtMs, key.len + value.len, value)
+    },
     functionLibrary: code => contents.libraries.push(code),
     end() {},
   }

@@ -36,7 +36,7 @@ const NAMES: Record<Kind, string> = {
     'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP BZMOVE ' +
     'XREAD XREADGROUP WAIT WAITAOF',
   script: 'EVAL EVAL_RO SCRIPT',
-  scan: 'SCAN SSCAN HSCAN ZSCAN',
+  scan: 'SCAN SSCAN HSCAN ZSCAN BLESS',
   quit: 'QUIT',
   opaque: 'MONITOR SYNC PSYNC REPLCONF PROXY',
 }
@@ -58,6 +58,7 @@ function sketch(buf: Uint8Array, at: number, length: number): number {
 export function kindOf(args: Args): Kind | undefined {
   if (CANDIDATES[sketch(args.buf, args.off[0]!, args.len[0]!)] === 0) return undefined
   const name = args.keyword(0)
+  if (name === 'BLESS' && (args.argc === 1 || !args.is(1, 'SCAN'))) return undefined
   if (name === 'HIMPORT' && (args.argc === 1 || args.is(1, 'SET'))) return undefined
   if (name === 'CLIENT' && silencesReplies(args)) return 'opaque'
   if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'

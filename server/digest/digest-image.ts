@@ -156,6 +156,7 @@ class DigestImage implements Image, DigestOutput {
     ordered.words(number, members.count)
     ordered.words(id.high, id.low)
     ordered.double(expiryOf(current))
+    if (current.isBlessed) ordered.integer(1)
     const digest = ordered.finish()
     const hasExpired = (number === type.hash || number === type.set) && members.count === 0
     if (this.isWanted && !hasExpired) this.common.keys.add(id, this.db, current, digest)

@@ -61,6 +61,7 @@ const KEYS: Fields = [
     s => s.server.keyspace.state.expiredFields,
     counter('redis_expired_subkeys_total', 'Fields of hashes deleted because their time was over.'),
   ),
+  field('blessed_keys', s => s.server.keyspace.databases.reduce((sum, db) => sum + db.table.blessed, 0)),
   field('expired_keys_active', s => s.server.keyspace.state.expiredActively),
   field('expired_subkeys_active', s => s.server.keyspace.state.expiredFieldsActively),
   // Valkey's name for the same number.

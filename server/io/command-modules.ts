@@ -6,6 +6,7 @@ import type * as Cluster from '../commands/cluster/code.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Geo from '../commands/geo/search.ts'
 import type * as Fieldsets from '../commands/hash/fieldsets.ts'
+import type * as Blessings from '../commands/keys/bless-code.ts'
 import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Rare from '../commands/rare.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
@@ -33,6 +34,9 @@ import type * as Checks from '../verify/checks.ts'
 
 export const lazyCode: NodePorts['lazyCode'] = {
   arrays: lazyModule<typeof Arrays>(() => createRequire(import.meta.url)('../commands/array/queries.ts')),
+  blessings: lazyModule<typeof Blessings>(() =>
+    createRequire(import.meta.url)('../commands/keys/bless-code.ts'),
+  ),
   checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
   cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
   combine: lazyModule<typeof Combine>(() =>

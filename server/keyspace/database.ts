@@ -174,12 +174,21 @@ export class Database extends DatabaseLookup implements ValueOwner {
     records.release(old)
   }
 
+  /** Protects the key looked up last for changes from eviction, or ends that; false if it already is so. */
+  bless(isBlessed: boolean): boolean {
+    if (this.records.hasBlessing(this.ref) === isBlessed) return false
+    this.records.toggleBlessing(this.ref)
+    this.table.blessed += isBlessed ? 1 : -1
+    return true
+  }
+
   /** Puts a record that `take` returned, of any database, under the key looked up last, a missing one. */
   put(taken: number): void {
     const { records } = this
     records.load(taken)
     records.rehouse(this.keyBuf, this.keyOff, this.keyLen, records.expireAt)
     this.ref = records.ref
+    if (records.hasBlessing(taken)) records.toggleBlessing(this.ref)
     this.enter(this.ref)
     records.release(taken)
     this.tellNew()

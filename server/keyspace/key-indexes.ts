@@ -18,6 +18,7 @@ export function enterIndexes(db: Indexed, ref: number, meta: number): void {
     db.table.countExpiring(1)
   }
   if (isTimedHash(meta)) db.timedHashes.add(ref)
+  if (db.records.hasBlessing(ref)) db.table.blessed++
   enterTypeIndexes(db, meta)
 }
 
@@ -28,9 +29,10 @@ export function leaveIndexes(db: Indexed, ref: number, meta: number): void {
     db.table.countExpiring(-1)
   }
   if (isTimedHash(meta)) db.timedHashes.remove(ref)
+  if (db.table.blessed !== 0 && db.records.hasBlessing(ref)) db.table.blessed--
 }
 
-/** The loaded record has taken the place of `old` in the table. */
+/** The loaded record has taken the place of `old` in the table. It inherits the blessing. */
 export function replaceInIndexes(db: Indexed, old: number, expires: boolean): void {
   const { ref, meta } = db.records
   const was = db.records.word0(old)
@@ -38,6 +40,7 @@ export function replaceInIndexes(db: Indexed, old: number, expires: boolean): vo
     if (isTimedHash(meta)) db.timedHashes.replace(old, ref)
     else db.timedHashes.remove(old)
   }
+  if (db.table.blessed !== 0 && db.records.hasBlessing(old)) db.records.toggleBlessing(ref)
   const had = (was & EXPIRES) !== 0
   if (had && expires) db.expires.replace(old, ref)
   else if (had) db.expires.remove(old)

@@ -2,7 +2,7 @@
  * The record: one arena block with a key, its expiry, its access clock, and its value or a reference to it.
  *
  *   word 0   access clock (24 bits) | type (3 bits) | flags (5 bits)
- *   word 1   key length (16 bits) | length of what follows the key (16 bits)
+ *   word 1   key length (16 bits) | length of what follows the key (15 bits) | BLESSED
  *   [word]   key length, when it needs more than 16 bits (LONG_KEY)
  *   [3 words] expiry in ms since 1970: low word, high word; position in the expiry index (EXPIRES)
  *   key bytes
@@ -55,6 +55,9 @@ const BLOB_BYTES = 12
 /** The largest blob in bytes: lengths are int32. */
 const BLOB_MAX = 2 ** 31 - 2 ** 20
 const SHORT_KEY_MAX = 0xffff
+const TAIL_MASK = 0x7fff
+/** In word 1: the key is never evicted. */
+const BLESSED = 1 << 31
 const TWO32 = 4294967296
 
 /**
@@ -122,7 +125,7 @@ export class Records {
     if ((meta & BLOB) === 0) {
       this.valueBytes = bytes
       this.valueAt = keyAt + keyLength
-      this.valueLength = lengths >>> 16
+      this.valueLength = (lengths >>> 16) & TAIL_MASK
       return
     }
     const blob = this.blobWord(bytes, keyAt + keyLength)
@@ -141,6 +144,20 @@ export class Records {
 
   setWord0(ref: number, word: number): void {
     this.arena.words[segmentIndex(ref)]![wordIndex(ref)] = word
+  }
+
+  /** Of the loaded record. */
+  get isBlessed(): boolean {
+    return this.hasBlessing(this.ref)
+  }
+
+  hasBlessing(ref: number): boolean {
+    return (this.arena.words[segmentIndex(ref)]![wordIndex(ref) + 1]! & BLESSED) !== 0
+  }
+
+  /** A new record has no blessing, also one that `rehouse` makes; see `Database.bless`. */
+  toggleBlessing(ref: number): void {
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref) + 1]! ^= BLESSED
   }
 
   clock(ref: number): number {
@@ -361,7 +378,7 @@ export class Records {
     const size = this.sizeOf(this.meta, words, w)
     const wanted = size - this.valueLength + length
     if (wanted > SMALL_MAX || size > SMALL_MAX || blockSize(wanted) !== blockSize(size)) return false
-    words[w + 1] = (words[w + 1]! & SHORT_KEY_MAX) | (length << 16)
+    words[w + 1] = (words[w + 1]! & (SHORT_KEY_MAX | BLESSED)) | (length << 16)
     this.valueLength = length
     return true
   }
@@ -376,7 +393,7 @@ export class Records {
     const { ref, meta, bytes } = this
     const from = this.keyAt + this.keyLength
     const words = arena.words[segmentIndex(ref)]!
-    const tail = words[wordIndex(ref) + 1]! >>> 16
+    const tail = (words[wordIndex(ref) + 1]! >>> 16) & TAIL_MASK
     const blob = meta & BLOB
     this.create(meta, key, keyOff, keyLen, blob === 0 ? tail : BLOB_BYTES, expireAt)
     copyBytes(bytes, from, this.bytes, this.keyAt + this.keyLength, tail)
@@ -431,7 +448,7 @@ export class Records {
 
   private sizeOf(meta: number, words: Int32Array, w: number): number {
     const lengths = words[w + 1]!
-    let size = 8 + (lengths >>> 16)
+    let size = 8 + ((lengths >>> 16) & TAIL_MASK)
     if ((meta & LONG_KEY) === 0) size += lengths & SHORT_KEY_MAX
     else size += 4 + words[w + 2]!
     return (meta & EXPIRES) === 0 ? size : size + 12

@@ -26,6 +26,7 @@ export function featuresInUse(keyspace: Keyspace): Features {
     arrays,
     edges: edges > 0,
     memberExpiry: anyFieldExpires(keyspace, true),
+    blessing: keyspace.databases.some(db => db.table.blessed > 0),
   }
 }
 

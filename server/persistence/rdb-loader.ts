@@ -256,19 +256,27 @@ export class RdbLoader implements RdbHandler {
     if (!this.server.keyspace.arena.crowded) this.db.table.reserve(keys)
   }
 
-  string(key: ByteSlice, value: ByteSlice, expireAtMs: number, idleSeconds: number, freq: number): void {
+  string(
+    key: ByteSlice,
+    value: ByteSlice,
+    expireAtMs: number,
+    idleSeconds: number,
+    freq: number,
+    isBlessed: boolean,
+  ): void {
     if (this.isExpired(expireAtMs)) return
     const { db } = this
     const { arena } = this.server.keyspace
     if (arena.crowded) arena.demand(arena.roomFor(key.len + value.len))
     db.writeKey(key.bytes, key.off, key.len)
     db.set(value.bytes, value.off, value.len, expireAtMs)
+    if (isBlessed) db.bless(true)
     this.keys++
     if (idleSeconds >= 0 || freq >= 0) this.setClock(idleSeconds, freq)
   }
 
   /** A collection is complete, in the detached record. */
-  private collection({ key, expireAtMs, idleSeconds, freq }: RdbEntry): void {
+  private collection({ key, expireAtMs, idleSeconds, freq, isBlessed }: RdbEntry): void {
     if (this.isExpired(expireAtMs)) {
       this.detached.discard()
       return
@@ -279,6 +287,7 @@ export class RdbLoader implements RdbHandler {
       db.writeKey(key, 0, key.length)
     }
     db.adoptDetached(this.detached)
+    if (isBlessed) db.bless(true)
     this.keys++
     if (idleSeconds >= 0 || freq >= 0) this.setClock(idleSeconds, freq)
   }

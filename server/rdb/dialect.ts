@@ -33,7 +33,7 @@ export interface Dialect {
   readonly isNarrow: boolean
   /**
    * Whether it has the forms of Redis 8.12. Without them a set with room for times is a plain one, which is
-   * only for data in which no member expires.
+   * only for data in which no member expires, and no key is blessed.
    */
   readonly hasLaterForms: boolean
 }
@@ -51,6 +51,8 @@ export interface Features {
   readonly edges?: boolean
   /** Set members that expire. */
   readonly memberExpiry?: boolean
+  /** Keys that are never evicted. No payload has that mark. */
+  readonly blessing?: boolean
 }
 
 export const NO_FEATURES: Features = {
@@ -60,6 +62,7 @@ export const NO_FEATURES: Features = {
   arrays: false,
   edges: false,
   memberExpiry: false,
+  blessing: false,
 }
 
 /** The versions to write for a reader. */
@@ -150,6 +153,7 @@ const FEATURES: readonly Feature[] = [
   { name: 'nack', since: VERSION_NACK, words: 'pending entries released by XNACK', isEssential: false },
   { name: 'arrays', since: VERSION_NACK, words: 'arrays', isEssential: true },
   { name: 'memberExpiry', since: VERSION_MEMBER_EXPIRY, words: 'set members that expire', isEssential: true },
+  { name: 'blessing', since: VERSION_MEMBER_EXPIRY, words: 'blessed keys (BLESS)', isEssential: true },
 ]
 
 function holds({ newest }: Target, { name, since }: Feature): boolean {
@@ -190,7 +194,7 @@ export function isSameDialect(a: Dialect, b: Dialect): boolean {
 
 function versionFor(target: Target, used: Features): number {
   if (used === NO_FEATURES) return target.oldest
-  if (used.memberExpiry) return VERSION_MEMBER_EXPIRY
+  if (used.memberExpiry || used.blessing) return VERSION_MEMBER_EXPIRY
   if (used.arrays) return VERSION_NACK
   let version = used.edges ? (target.narrowIn ?? target.oldest) : target.oldest
   if (target.newest === VERSION_VALKEY) return used.fieldExpiry ? VERSION_VALKEY : version

@@ -14,8 +14,9 @@ export function usesDatabase({ keys, name, route }: CommandEntry): boolean {
 }
 
 /**
- * The cursor of SCAN behind a proxy before shards. One in an unusual form is none of ours, and begins again.
+ * The cursor of SCAN or BLESS SCAN behind a proxy before shards. One in an unusual form is none of ours, and
+ * begins again.
  */
 export function routedCursor(request: Args): number {
-  return Math.max(0, request.integer(1) || 0)
+  return Math.max(0, request.integer(request.is(0, 'BLESS') ? 2 : 1) || 0)
 }

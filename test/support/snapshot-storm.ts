@@ -108,6 +108,8 @@ export class Storm extends Subject {
       case 10:
         return void this.say('SADDEX', `s${n}`, 'PX', 1 + random.below(1_000_000), 'MEMBERS', 1, 'a')
       case 11:
+        return void this.say('BLESS', random.below(2) === 0 ? 'SET' : 'CLEAR', key, 'NO-EVICT')
+      case 12:
         return void this.say('GET', key)
       default:
         return void this.say('SET', key, text)

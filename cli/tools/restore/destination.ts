@@ -227,6 +227,9 @@ export class Destination {
       const isForm = /payload version|Bad data format/.test(error)
       throw this.cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
+    const unblessed = needs.blessing ? await session.errorOf('BLESS', 'SET', key, 'NO-EVICT') : null
+    if (unblessed !== null && !/^ERR no such key|^OOM /.test(unblessed))
+      throw this.cannot(`it cannot keep keys from eviction (${unblessed.replace(/, with args .*/s, '')})`)
     await this.expectWrites(key, needs.fieldExpiry, flushes)
   }
 
@@ -411,6 +414,7 @@ export interface Needs {
   longestPaged: number
   /** Large hashes have no sample, and need a command for their fields' times. */
   fieldExpiry: boolean
+  blessing: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
   readonly samples: Map<string, { what: string; features: Features; payload: Uint8Array }>
 }

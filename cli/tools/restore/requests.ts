@@ -40,6 +40,8 @@ export class Requests extends CommandWriter {
   private key: Uint8Array = new Uint8Array(0)
   /** Those of them that stand for a RENAME or RENAMENX. */
   private readonly renames = new WeakSet<Uint8Array>()
+  /** Those that stand for a BLESS, whose key may have expired by then. */
+  private readonly blessings = new WeakSet<Uint8Array>()
   private db = -1
   private hasSentChunks = false
   /** The arguments of the next MSET, their number, and its first key. */
@@ -62,9 +64,18 @@ export class Requests extends CommandWriter {
   }
 
   add(visited: Visited): void {
-    const { db, value, expireAtMs } = visited
-    if (this.destination.hasPassed(expireAtMs)) return void this.expired++
+    if (this.destination.hasPassed(visited.expireAtMs)) return void this.expired++
     this.sent++
+    this.addValue(visited)
+    if (!visited.isBlessed) return
+    this.endPairs()
+    this.key = visited.key.copy()
+    this.blessings.add(this.key)
+    this.words('BLESS', 'SET', this.key, 'NO-EVICT')
+  }
+
+  private addValue(visited: Visited): void {
+    const { db, value, expireAtMs } = visited
     if (db !== this.db) this.endPairs()
     else if (value instanceof ByteSlice && expireAtMs < 0 && visited.bytes <= PAIR_BYTES_MAX) {
       if (this.destination.takesMset && !this.keepsExisting) return this.addPair(visited.key, value)
@@ -97,7 +108,11 @@ export class Requests extends CommandWriter {
     const name = this.isUndo ? Buffer.from(chunkListOf(keySlot(key, 0, key.length), 'undo')) : key
     this.words('UNLINK', name)
     const image = commandForm(this)(values)
-    image.head({ meta, expireAt: expireAtMs, bytes: name, keyAt: 0, keyLength: name.length }, -1, -1)
+    image.head(
+      { meta, expireAt: expireAtMs, isBlessed: false, bytes: name, keyAt: 0, keyLength: name.length },
+      -1,
+      -1,
+    )
     image.write(owner)
     if (!this.isUndo) return
     this.key = Uint8Array.from(key)
@@ -129,7 +144,7 @@ export class Requests extends CommandWriter {
         // A value may expire while it is being built.
         if (isKept || (text === 'ERR no such key' && this.renames.has(key))) continue
       }
-      if (reply.kind !== 'error') continue
+      if (reply.kind !== 'error' || (this.blessings.has(key) && textOf(reply) === 'ERR no such key')) continue
       // The server drops the requests of a closed connection, and so would keep a list of chunks.
       if (this.hasSentChunks) await attempt(this.session.values(due.length - n - 1 + this.unanswered.length))
       throw new Mistake(sentence(`${this.session.where} refused the key ${keyText(key)}: ${reply.bytes}`))

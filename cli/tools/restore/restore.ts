@@ -228,6 +228,7 @@ async function inspect(
       longestString: 0,
       longestPaged: 0,
       fieldExpiry: false,
+      blessing: false,
       samples: new Map(),
     }
     return { destination, needs, footprint: new Footprint(destination) }
@@ -237,6 +238,7 @@ async function inspect(
     const { destination, needs, footprint } = parts.find(part => part.destination.takes(db, key))!
     if (destination.hasPassed(expireAtMs)) return
     needs.keys++
+    needs.blessing ||= visited.isBlessed
     footprint.add(visited)
     if (value instanceof ByteSlice) {
       needs.longestString = Math.max(needs.longestString, value.len)

@@ -39,7 +39,7 @@ import type { MigrationParts } from './job.ts'
 import { writeMarker } from './marker.ts'
 
 const CHUNK_COMMANDS = ['restore-chunk', 'restore-finish']
-const LATER_COMMANDS = ['spexpireat']
+const LATER_COMMANDS = ['spexpireat', 'bless|set']
 
 export class SlotImport extends SlotAcceptance {
   /** The source's connection. */

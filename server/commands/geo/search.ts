@@ -7,6 +7,7 @@ import type { SearchKind } from '../../values/geo/search-kind.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
 import { SortedBuilder } from '../../values/sorted-set/sorted-builder.ts'
 import { type } from '../../values/type-numbers.ts'
+import { logBlessing } from '../keys/log-blessing.ts'
 import { storeNothing, storeResult } from '../keys/store-result.ts'
 import { replyPosition } from './coordinates.ts'
 import { FoundMembers } from './found-members.ts'
@@ -66,4 +67,5 @@ function store(ctx: ServerContext, args: Args, search: Search, found: FoundMembe
   }
   result.finish().pack(result.longest)
   storeResult(ctx, args, storeAt, found.order.length, 'z', event)
+  logBlessing(ctx, args, storeAt)
 }

@@ -7,6 +7,7 @@ import { discardFieldset, discardFieldsets, type Fieldset } from '../../../share
 import { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { type } from '../../values/type-numbers.ts'
+import { logBlessing } from '../keys/log-blessing.ts'
 import { setFields } from './set-fields.ts'
 
 const FIRST_FIELD = 3
@@ -52,6 +53,7 @@ export function importHash(ctx: ServerContext, args: Args): void {
   for (const { name, place } of fields) words.push(name, args.view(FIRST_VALUE + place))
   const request = Args.ofList(words)
   ctx.server.keyspace.arena.demand(request.extent() + ENTRY_OVERHEAD * request.argc)
+  const isBlessed = old !== 0 && db.records.isBlessed
   if (old !== 0) {
     ctx.overwrites(db, args, 2, type.hash, type.hash)
     db.remove()
@@ -59,5 +61,7 @@ export function importHash(ctx: ServerContext, args: Args): void {
   }
   setFields(ctx, request, 'himport|set')
   ctx.logAs()?.args(request)
+  if (isBlessed) db.bless(true)
+  logBlessing(ctx, args, 2)
   reply.ok()
 }

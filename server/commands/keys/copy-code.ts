@@ -41,6 +41,7 @@ export function runCopy(ctx: ServerContext, args: Args): void {
   keyspace.arena.demand(bytes)
   if (was !== null) target.remove()
   const is = db.records.type(db.peek(args, 1))
+  const { isBlessed } = db.records
   if ((db.records.meta & TYPE_BITS) === 0) copyString(db, target, args)
   else {
     copyCollection(keyspace, db, buf, off[2]!, len[2]!)
@@ -48,6 +49,7 @@ export function runCopy(ctx: ServerContext, args: Args): void {
     target.adoptDetached(keyspace.detached)
     unlinkCopy(ctx, target)
   }
+  if (isBlessed && target.writeAgain(args, 2) !== 0) target.bless(true)
   ctx.dirty++
   ctx.alsoChanged(target, args, 2, 'g', 'copy_to')
   if (was !== null) ctx.overwrites(target, args, 2, was, is)

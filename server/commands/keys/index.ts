@@ -1,6 +1,7 @@
 /** The commands on keys of any type and on whole databases. */
 import type { Command } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { bless } from './bless.ts'
 import { copy } from './copy.ts'
 import { dbsize } from './dbsize.ts'
 import { del } from './del.ts'
@@ -36,6 +37,7 @@ import { typeCommand } from './type.ts'
 import { unlink } from './unlink.ts'
 
 export const keysCommands: Command<NodeContext>[] = [
+  bless,
   copy,
   dbsize,
   del,

@@ -12,6 +12,7 @@ import { hollowPayload } from '../../rdb/stream/hollow-payload.ts'
 import { streamState } from '../../rdb/stream/stream-sink.ts'
 import { targetOf } from '../../replication/replica-dialect.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { logBlessing } from './log-blessing.ts'
 
 /**
  * Logs the key of argument 1, which has just been restored, and expires at `expireAt` or never (-1).
@@ -22,6 +23,7 @@ export function logRestored(ctx: NodeContext, args: Args, expireAt: number): voi
   const used = featuresOfValue(values, db)
   if (used.fieldExpiry) {
     logTimedHash(ctx, args, expireAt)
+    logBlessing(ctx, args, 1)
     return
   }
   const isShared =

@@ -74,11 +74,13 @@ export function runRestoreFinish(ctx: NodeContext, args: Args): void {
   ctx.changedSilently(args, 1)
   const old = db.write(args, 2)
   const was = old === 0 ? null : db.records.type(old)
+  const isBlessed = old !== 0 && db.records.isBlessed
   if (was !== null) {
     db.remove()
     db.write(args, 2)
   }
   db.put(value.release())
+  if (isBlessed) db.bless(true)
   db.expire(Math.min(expireAt, LATEST))
   const is = db.records.type(db.records.ref)
   ctx.alsoChanged(db, args, 2, 'g', 'restore')

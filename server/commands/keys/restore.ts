@@ -53,6 +53,7 @@ export const restore = command<NodeContext>({
     const old = db.write(args, 1)
     const exists = old !== 0
     const was = exists ? db.records.type(old) : null
+    const isBlessed = exists && db.records.isBlessed
     if (exists && !options.replace) return reply.error(BUSY_KEY)
     const ttl = args.int64(2)
     if (ttl === null) return reply.error(errors.notInteger)
@@ -77,6 +78,7 @@ export const restore = command<NodeContext>({
     }
     if (value === COLLECTION) db.adoptDetached(detached)
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
+    if (isBlessed) db.bless(true)
     const is = db.records.type(db.records.ref)
     ctx.changed(args, 1, 'g', 'restore')
     const clock = db.state.clockOf(options.idle, options.freq)

@@ -10,6 +10,7 @@ import type { ServerContext } from '../../engine/context.ts'
 import { EMPTY_LIST } from '../../values/list/list.ts'
 import { TYPE_BITS, TYPE_SHIFT, type } from '../../values/type-numbers.ts'
 import { openVisible, reclaimSets } from '../set/open-set.ts'
+import { logBlessing } from './log-blessing.ts'
 import { SortItems } from './sort-items.ts'
 import { readSortOptions, type SortOptions } from './sort-options.ts'
 import type { SortPattern } from './sort-pattern.ts'
@@ -61,6 +62,7 @@ function logList(ctx: ServerContext, args: Args, store: number): void {
     lists.read()
     ctx.logged!.bytes(lists.element.bytes, lists.element.off, lists.element.len)
   }
+  logBlessing(ctx, args, store)
 }
 
 /** The type of the collection to sort, list for a missing key; -1 after an error reply. */

@@ -26,6 +26,7 @@ export function storeResult(
   }
   const old = db.write(args, dest)
   const existed = old !== 0
+  const isBlessed = existed && db.records.isBlessed
   if (existed) {
     const { records } = detached
     ctx.overwrites(db, args, dest, db.records.type(old), records.type(records.ref))
@@ -34,6 +35,7 @@ export function storeResult(
     db.write(args, dest)
   }
   db.adoptDetached(detached, existed)
+  if (isBlessed) db.bless(true)
   // As in Redis, a value that overwrites another is not a new key, but a longer list wakes BLMOVEM.
   if (existed) db.grew()
   ctx.changed(args, dest, cls, event)

@@ -12,6 +12,7 @@ import { LP_EMPTY } from '../../values/packed/listpack.ts'
 import { SortedBuilder } from '../../values/sorted-set/sorted-builder.ts'
 import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type } from '../../values/type-numbers.ts'
+import { logBlessing } from '../keys/log-blessing.ts'
 import { storeResult } from '../keys/store-result.ts'
 import { readAtLeast, readLong } from '../long-argument.ts'
 import { DIFF, INTER, UNION } from './operations.ts'
@@ -48,6 +49,7 @@ export function storeCommand(ctx: ServerContext, args: Args, operation: number, 
   if (options.aggregate === COUNT) logResult(ctx, args, result)
   if (result.length() > 0) result.pack(builder.longest)
   storeResult(ctx, args, 1, result.length(), 'z', event)
+  if (options.aggregate === COUNT) logBlessing(ctx, args, 1)
 }
 
 /** Replicas get the members of the result, because only Redis 8.8 knows AGGREGATE COUNT. */

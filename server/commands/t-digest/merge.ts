@@ -43,9 +43,12 @@ export const tdigestMerge = tDigestCommand({
     checkWork(ctx, args, (centroids + count * Math.min(centroids, compression)) / 2)
     const { list, compressions } = unite(blocks, roots, compression)
     // As in Redis, the destination is a new key, without an expiry.
-    if (db.writeAgain(args, 1) !== 0) db.remove()
+    const exists = db.writeAgain(args, 1) !== 0
+    const isBlessed = exists && db.records.isBlessed
+    if (exists) db.remove()
     createDigest(createValue(ctx, tDigestType), compression)
     fillDigest(blocks, list, compressions)
+    if (isBlessed) db.bless(true)
     ctx.changedSilently(args, 1)
     ctx.reply.ok()
   },

@@ -37,6 +37,13 @@ export interface EvictionHost {
 const KEYS_PER_TENACITY = 20
 /** After this many draws of keys that are in transit, there is taken to be no other. */
 const DRAWS_MAX = 256
+/**
+ * Among blessed keys, the draws are so many times those that find another key on average, up to a limit of a
+ * few milliseconds. Without that average, they are `DRAWS_AMONG_BLESSED`.
+ */
+const BLESSED_MARGIN = 16
+const BLESSED_DRAWS_MAX = 65_536
+const DRAWS_AMONG_BLESSED = 4096
 /** Segments of flushed tables that are freed before any key is evicted: about a millisecond's work. */
 const RECLAIM_SLICES = 16
 
@@ -167,7 +174,7 @@ export class Eviction {
   private evictKey(candidate: Candidate, volatile: boolean): boolean {
     const db = this.keyspace.databases[candidate.db]!
     const ref = db.table.peek(candidate.key, 0, candidate.length)
-    if (ref === 0 || isInTransit(db, this.keyspace.state, ref)) return false
+    if (ref === 0 || this.isSpared(db, ref)) return false
     if (volatile && (db.records.word0(ref) & EXPIRES) === 0) return false
     db.writeRecord(ref)
     this.remove(db)
@@ -184,13 +191,18 @@ export class Eviction {
     state.events.evicted(db.index, key)
   }
 
+  private isSpared(db: Database, ref: number): boolean {
+    return db.records.hasBlessing(ref) || isInTransit(db, this.keyspace.state, ref)
+  }
+
   private draw(db: Database, volatile: boolean): number {
     const { random } = this
-    for (let tries = 0; tries < DRAWS_MAX && (!volatile || db.expires.count > 0); tries++) {
+    const most = db.table.blessed === 0 ? DRAWS_MAX : drawsAmongBlessed(db, volatile)
+    for (let tries = 0; tries < most && (!volatile || db.expires.count > 0); tries++) {
       const ref = volatile
         ? db.expires.at(random.below(db.expires.count))
         : db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
-      if (ref === 0 || !isInTransit(db, this.keyspace.state, ref)) return ref
+      if (ref === 0 || !this.isSpared(db, ref)) return ref
     }
     return 0
   }
@@ -215,6 +227,14 @@ export class Eviction {
     }
     return any
   }
+}
+
+function drawsAmongBlessed({ expires, table }: Database, volatile: boolean): number {
+  const count = volatile ? expires.count : table.count
+  const others = count - table.blessed
+  if (others > 0) return Math.min(DRAWS_MAX + (BLESSED_MARGIN * count) / others, BLESSED_DRAWS_MAX)
+  // It is not known how many of the blessed keys have an expiry.
+  return volatile && table.blessed < table.count ? DRAWS_AMONG_BLESSED : 0
 }
 
 /**

@@ -2,8 +2,8 @@
  * Copies of small records, one after the other, with everything that a snapshot writes: the form in which the
  * thread that changes records passes them to the thread that writes them. Per record, aligned to four bytes:
  *
- *   6 words   database; word 0; expiry in ms since 1970, low and high word (-1, -1: none); length of the key,
- *             of the value
+ *   6 words   database; word 0; expiry in ms since 1970, low and high word (-1, -1: none); length of the key
+ *             (its complement if the key is blessed), of the value
  *   key bytes, value bytes
  */
 import { copyBytes } from '../../../shared/bytes/copy.ts'
@@ -48,7 +48,7 @@ export class RecordCopies {
     words[w + 1] = records.meta
     words[w + 2] = expireAt < 0 ? -1 : (expireAt % TWO32) | 0
     words[w + 3] = expireAt < 0 ? -1 : Math.floor(expireAt / TWO32)
-    words[w + 4] = keyLength
+    words[w + 4] = records.isBlessed ? ~keyLength : keyLength
     words[w + 5] = valueLength
     const at = used + HEAD_BYTES
     copyBytes(records.bytes, records.keyAt, bytes, at, keyLength)
@@ -74,6 +74,7 @@ export class CopiedRecord implements EntryHead, View, ValueOwner {
   db: number
   meta: number
   expireAt: number
+  isBlessed: boolean
   bytes: Buffer
   keyAt: number
   keyLength: number
@@ -85,6 +86,7 @@ export class CopiedRecord implements EntryHead, View, ValueOwner {
     this.db = 0
     this.meta = 0
     this.expireAt = -1
+    this.isBlessed = false
     this.bytes = Buffer.alloc(0)
     this.keyAt = 0
     this.keyLength = 0
@@ -104,7 +106,8 @@ export class CopiedRecord implements EntryHead, View, ValueOwner {
     this.meta = words[w + 1]!
     const high = words[w + 3]!
     this.expireAt = high < 0 ? -1 : (words[w + 2]! >>> 0) + high * TWO32
-    this.keyLength = words[w + 4]!
+    this.isBlessed = words[w + 4]! < 0
+    this.keyLength = this.isBlessed ? ~words[w + 4]! : words[w + 4]!
     this.valueLength = words[w + 5]!
     this.bytes = bytes
     this.valueBytes = bytes

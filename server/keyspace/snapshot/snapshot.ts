@@ -326,9 +326,9 @@ export class Snapshot {
   /** Makes the loaded record's collection, in its current state, independent of the record. */
   private root(db: number): Rooted {
     const { owner, keyspace } = this
-    const { meta, expireAt, bytes, keyAt, keyLength } = owner.records
+    const { meta, expireAt, isBlessed, bytes, keyAt, keyLength } = owner.records
     const key = copyOf(bytes, keyAt, keyLength)
-    const head = { meta, expireAt, bytes: key, keyAt: 0, keyLength }
+    const head = { meta, expireAt, isBlessed, bytes: key, keyAt: 0, keyLength }
     const value = onMainThread()[typeOf(meta)].walk!(this.tools, owner, head)
     keyspace.pin(value.root)
     keyspace.arena.walks.open(value.root, value.parts)

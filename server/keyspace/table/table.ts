@@ -30,6 +30,9 @@ const RESERVED_FILL = 0.83
 const RESERVED_DEPTH_MAX = 13
 
 export class Table extends TableSnapshots {
+  /** The number of records that are never evicted (BLESS); their database counts them. */
+  blessed = 0
+
   private warmed = 0
 
   /** Adds a record whose key is known to be absent; it becomes the found record. */

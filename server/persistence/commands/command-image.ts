@@ -149,6 +149,12 @@ class CommandImage implements Image, CommandOutput {
       writer.bytes(head.bytes, head.keyAt, head.keyLength)
       writer.integer(head.expireAt)
     }
+    if (head.isBlessed) {
+      writer.request(4, 'BLESS')
+      writer.text('SET')
+      writer.bytes(head.bytes, head.keyAt, head.keyLength)
+      writer.text('NO-EVICT')
+    }
     if (this.hasNotes) writeNote(writer, 'USED', head, [], this.idle, this.freq)
   }
 

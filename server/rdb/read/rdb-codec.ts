@@ -9,6 +9,8 @@ export interface RdbEntry {
   readonly expireAtMs: number
   readonly idleSeconds: number
   readonly freq: number
+  /** It has the mark of BLESS, which no payload has. */
+  readonly isBlessed?: boolean
   /** The hash templates of its file, by ID; a payload has none. */
   readonly templates?: ReadonlyMap<number, FieldNames>
 }

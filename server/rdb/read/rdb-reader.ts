@@ -35,6 +35,7 @@ import {
   TYPE_STRING,
   typeName,
   VERSION_COMMANDS,
+  VERSION_NACK,
   VERSION_TEMPLATES,
   VERSION_VALKEY,
 } from '../rdb-format.ts'
@@ -61,7 +62,14 @@ export interface RdbHandler {
   /** The expected number of keys in the database, and of those that expire: a hint. */
   resizeDb(keys: number, expires: number): void
   /** A string key. `expireAtMs` (unix time), `idleSeconds` and `freq` (LFU counter) are -1 when not given. */
-  string(key: ByteSlice, value: ByteSlice, expireAtMs: number, idleSeconds: number, freq: number): void
+  string(
+    key: ByteSlice,
+    value: ByteSlice,
+    expireAtMs: number,
+    idleSeconds: number,
+    freq: number,
+    isBlessed: boolean,
+  ): void
   /** The code of a function library; the handler may keep the array. */
   functionLibrary(code: Uint8Array): void
   /** The stream is complete and its checksum, if it has one, is right. */
@@ -110,6 +118,7 @@ export class RdbReader {
   private expireAtMs = -1
   private idleSeconds = -1
   private freq = -1
+  private isBlessed = false
   /** The metadata of the next entry, or null. */
   private meta: KeyMetaRun | null = null
   private run: RdbValueRun | null = null
@@ -230,7 +239,7 @@ export class RdbReader {
     cursor.string(key)
     cursor.string(value)
     if (this.meta !== null) this.leftOut.metadata(this.meta, at)
-    this.handler.string(key, value, this.expireAtMs, this.idleSeconds, this.freq)
+    this.handler.string(key, value, this.expireAtMs, this.idleSeconds, this.freq, this.isBlessed)
     this.forgetAttributes()
   }
 
@@ -238,6 +247,7 @@ export class RdbReader {
     this.expireAtMs = -1
     this.idleSeconds = -1
     this.freq = -1
+    this.isBlessed = false
     this.meta = null
   }
 
@@ -260,6 +270,7 @@ export class RdbReader {
       expireAtMs: this.expireAtMs,
       idleSeconds: this.idleSeconds,
       freq: this.freq,
+      isBlessed: this.isBlessed,
       templates: this.templates,
     })
     this.forgetAttributes()
@@ -346,9 +357,11 @@ export class RdbReader {
   private readLaterOpcode(opcode: number, at: number): void {
     const { cursor, templates, version } = this
     const since = VERSION_TEMPLATES + (opcode === OPCODE_KEY_NOEVICT ? 1 : 0)
-    if (version < since || version >= VERSION_VALKEY) this.unknown(opcode, at)
+    // A file of ours that is rebuilt from backups may have the mark too (`Dialect.hasLaterForms`).
+    const isRebuilt = opcode === OPCODE_KEY_NOEVICT && version === VERSION_NACK
+    if ((version < since && !isRebuilt) || version >= VERSION_VALKEY) this.unknown(opcode, at)
     if (opcode === OPCODE_KEY_NOEVICT) {
-      this.leftOut.ignore('the marks that protect keys from eviction (BLESS)')
+      this.isBlessed = true
       return
     }
     const id = cursor.length()

@@ -19,6 +19,8 @@ export interface EntryHead {
   readonly meta: number
   /** Milliseconds since 1970, -1 for never. */
   readonly expireAt: number
+  /** It is never evicted (BLESS). */
+  readonly isBlessed: boolean
   /** The key is `bytes[keyAt, keyAt + keyLength)`. */
   readonly bytes: Uint8Array
   readonly keyAt: number

@@ -5,6 +5,7 @@ import { type, typeOf } from '../../values/type-numbers.ts'
 import type { ValueOwner } from '../../values/value-owner.ts'
 import type { Values } from '../../values/values.ts'
 import { writeBlocks } from '../paged/write-paged.ts'
+import { OPCODE_KEY_NOEVICT } from '../rdb-format.ts'
 import { GRAPH_FIELD } from '../search/graph-field.ts'
 import type { StreamSink } from '../stream/stream-sink.ts'
 import { storedType } from '../types/all.ts'
@@ -63,6 +64,7 @@ class RdbImage implements Image {
     if (head.expireAt >= 0) writer.expireMs(head.expireAt)
     if (idleSeconds >= 0) writer.idle(idleSeconds)
     if (freq >= 0) writer.freq(freq)
+    if (head.isBlessed && writer.dialect.hasLaterForms) writer.byte(OPCODE_KEY_NOEVICT)
     writer.key(rdbType(head.meta, writer.dialect), head.bytes, head.keyAt, head.keyLength)
     if (typeOf(head.meta) === type.module) this.value.key = keyOf(head)
   }

@@ -29,6 +29,7 @@ test('values of every type arrive as they are, with the changes meanwhile, also 
     `SET {b}long ${'y'.repeat(300_000)} EX 1000`,
     'HEXPIRE {b}HSET 1000 FIELDS 1 7',
     'SEXPIRE {b}SADD 1000 MEMBERS 1 7',
+    'BLESS SET {b}long NO-EVICT',
     ...times(5, n => `XADD {b}stream IDMP producer id${n} * field ${n}`),
     'XADD {b}stream 9999999999999-1 field deleted',
     'XGROUP CREATE {b}stream group 0',

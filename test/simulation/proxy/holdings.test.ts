@@ -208,8 +208,17 @@ describe('XREAD', () => {
 test('a scan begins again', () => {
   const it = start()
   const client = it.connect(...FILL)
-  const lines = covering('scan', ['SCAN', 'SSCAN set', 'HSCAN hash', 'ZSCAN zset'])
-  const rests = lines.map(line => `${line} ${cursorIn(client.ask(`${line} 0 COUNT 300`))} COUNT 1000`)
+  client.ask("EVAL for\ti=0,599\tdo\tredis.call('BLESS','SET','m'..i,'NO-EVICT')end 0")
+  const lines = covering('scan', [
+    'SCAN #',
+    'SSCAN set #',
+    'HSCAN hash #',
+    'ZSCAN zset #',
+    'BLESS SCAN # NO-EVICT',
+  ])
+  const rests = lines.map(
+    line => `${line.replace('#', cursorIn(client.ask(`${line.replace('#', '0')} COUNT 300`)))} COUNT 1000`,
+  )
   it.failOver()
   for (const line of rests) expect(client.ask(line)!.match(/m\d+/g)).toHaveLength(members.length)
 })

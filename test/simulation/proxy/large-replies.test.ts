@@ -46,7 +46,8 @@ const CASES: [string, ...string[]][] = [
   ],
   [`HSET K ${A} 1 ${B} 2`, 'HKEYS K'],
   [`HSET K ${many(i => `f${i} v${i}`)}`, 'HGETALL K', 'MULTI;HGETALL K;HSET K f1 v2 f2 v1;HGETALL K;EXEC'],
-  [`SADD K ${many(i => `m${i}`)}`, 'SMEMBERS K', 'SADDEX K PX 1 MEMBERS 1 c;BLPOP none 0.003;SMEMBERS K'],
+  [`SADD K ${many(i => `m${i}`)}`, 'SMEMBERS K'],
+  [`SADD K ${A} ${B}`, 'SADDEX K PX 1 MEMBERS 1 c;BLPOP none 0.003;SMEMBERS K'],
   [
     `RPUSH K ${A} ${B} ${C}`,
     ...[

@@ -72,6 +72,18 @@ test('a fieldset of HIMPORT is known at every shard, also at one that is used la
   expect(it.connect('MULTI').ask('HIMPORT PREPARE p f')).toMatch(/^-ERR .*himport/)
 })
 
+test('BLESS SCAN goes through all shards', () => {
+  const client = it.connect(...[A, B, C].map(key => `SET ${key} 1`))
+  for (const key of [A, C]) expect(client.ask(`BLESS SET ${key} NO-EVICT`)).toBe(':1')
+  const found: string[] = []
+  for (let cursor = ''; cursor !== '0'; ) {
+    const [next, ...keys] = stringsOf(client.ask(`BLESS SCAN ${cursor || 0} NO-EVICT`))
+    cursor = next
+    found.push(...keys)
+  }
+  expect(found.sort()).toEqual([A, C].sort())
+})
+
 test('a client has one ID and one name at all shards', () => {
   const client = it.connect(`GET ${A}`, 'CLIENT SETNAME mine', `GET ${B}`, `GET ${C}`)
   const id = client.ask('CLIENT ID')!.slice(1)

@@ -12,6 +12,8 @@ import type { SnapshotWorker } from '../../../server/keyspace/snapshot/snapshot-
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { type Chunking, CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
+import { dialectOf } from '../../../server/rdb/dialect.ts'
+import { VERSION_MEMBER_EXPIRY } from '../../../server/rdb/rdb-format.ts'
 import { streamState } from '../../../server/rdb/stream/stream-sink.ts'
 import type { ImageForm } from '../../../server/rdb/write/image.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
@@ -26,6 +28,7 @@ import { SeededRandom } from '../../simulation/world/random.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 export const PIECE = 64 * 1024
+export const LATEST_DIALECT = dialectOf(VERSION_MEMBER_EXPIRY)
 const TYPES = ['list', 'set', 'hash', 'zset', 'string', 'stream']
 
 type Words = (string | number)[]
@@ -82,6 +85,7 @@ export class Subject {
     this.say('HPEXPIRE', 'hash1', 9_000_000, 'FIELDS', timed.length, ...timed)
     this.say('SADDEX', 'set1', 'PX', 9_000_000, 'MEMBERS', timed.length, ...timed)
     for (let i = 0; i < 300; i++) this.say('SET', `key${i}`, i)
+    for (const key of ['set0', 'string1', 'small0', 'key1']) this.say('BLESS', 'SET', key, 'NO-EVICT')
   }
 
   private fillStream(key: string, size: number): void {
@@ -156,6 +160,7 @@ export class Subject {
         ['SREM', key, ...this.run('added', n)],
         ['SREM', key, ...this.members(n)],
         ['SPOP', key],
+        ['BLESS', this.pick('SET', 'CLEAR'), this.pick(key, 'string0', 'key2'), 'NO-EVICT'],
         [
           'SADDEX',
           key,
@@ -233,8 +238,9 @@ export class Subject {
     const consumer = this.pick('a', 'b', 'c')
     const id = `${n}-1`
     const ids = this.run('', n % 300).map(word => `${word.trim()}-1`)
-    // As the expire cycle does.
-    if (!this.keyspace.snapshotRunning) this.keyspace.values.streams.producers.forgetDue(this.room.now, 100)
+    // As the expire cycle does. How far one call gets depends on the deleted streams that are not freed yet.
+    const { producers } = this.keyspace.values.streams
+    while (!this.keyspace.snapshotRunning && producers.forgetDue(this.room.now, 100));
     this.say(
       ...this.pick<Words>(
         ['XADD', key, 'IDMP', `p${n % 40}`, `id ${n}`, '*', 'field', n],
@@ -306,8 +312,8 @@ export class Written implements Result {
     const sink = (chunk: Uint8Array, length: number) => {
       this.chunks.push(Buffer.from(chunk.subarray(0, length)))
     }
-    this.writer = new RdbWriter(sink, { lzfMaxLength: PIECE })
-    this.writer.header(12)
+    this.writer = new RdbWriter(sink, { lzfMaxLength: PIECE, dialect: LATEST_DIALECT })
+    this.writer.header()
     this.form = rdbForm(this.writer)
   }
 
@@ -375,6 +381,7 @@ export function contents(keyspace: Keyspace): string {
       records.load(ref)
       const key = `${db.index} ${records.bytes.subarray(records.keyAt, records.keyAt + records.keyLength)}`
       if (records.expireAt >= 0) times.push(`${key} ${records.expireAt}`)
+      if (records.isBlessed) times.push(`${key} is blessed`)
       if (records.type(ref) === type.stream) times.push(`${key} ${besideEntries(keyspace, db)}`)
       if (layoutOf(records.meta) !== type.hash) return
       const { hashes } = others

@@ -10,7 +10,7 @@ import type { Shape } from '../../../server/rdb/write/image.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import type { ServerRoom } from '../commands/server-room.ts'
-import { type Result, roomOfRdb } from './snapshot-scene.ts'
+import { LATEST_DIALECT, type Result, roomOfRdb } from './snapshot-scene.ts'
 
 const ROOM = 128 * 1024
 
@@ -33,10 +33,10 @@ export class WorkerWritten implements SnapshotWorker, Result {
     const keep = (chunk: Uint8Array, length: number): void => {
       this.chunks.push(Buffer.from(chunk.subarray(0, length)))
     }
-    const order = { rdb: {}, policy: 'noeviction', now: 0, lfuDecayMinutes: 1 }
+    const order = { rdb: { dialect: LATEST_DIALECT }, policy: 'noeviction', now: 0, lfuDecayMinutes: 1 }
     this.image = new WorkerImage(order, keep)
-    this.main = new RdbWriter(this.take, { checksum: false })
-    this.main.header(12)
+    this.main = new RdbWriter(this.take, { checksum: false, dialect: LATEST_DIALECT })
+    this.main.header()
     this.form = rdbForm(this.main)
   }
 

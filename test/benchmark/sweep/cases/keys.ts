@@ -48,6 +48,7 @@ const keyspace = cases(
     PEXPIREAT ttl:$any 4000000000000`,
   ),
   { line: 'PERSIST|DEL|UNLINK new@', before: 'SET new@ v EX 1000' },
+  'BLESS SET list NO-EVICT ; BLESS GET list ; BLESS SCAN 0 NO-EVICT ; BLESS CLEAR list NO-EVICT',
   'RENAME list out ; RENAMENX out list',
   'MOVE list 1 ; SELECT 1 ; MOVE list 0 ; SELECT 0',
   { line: 'RESTORE-ASKING new@ 0 $reply', once: 'SET out v ; DUMP out' },

@@ -1,0 +1,42 @@
+/* The tools carry the expiry of members and the mark of BLESS. */
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { type ServerProcess, startServer } from '../../support/servers.ts'
+import { answers, EQUAL, many, NO_DELAY, url, withUsers } from './import/sides.ts'
+import { ask, at, holdfast } from './tool.ts'
+
+const QUESTIONS = [
+  'SPEXPIRETIME small MEMBERS 2 a b',
+  'SPEXPIRETIME large MEMBERS 2 m0 m1',
+  ...['text', 'small', 'large', 'plain'].map(key => `BLESS GET ${key}`),
+  'DEBUG DIGEST',
+]
+
+let source: ServerProcess
+let target: ServerProcess
+
+beforeAll(async () => {
+  ;[source, target] = await Promise.all([1, 2].map(() => startServer('holdfast', { args: NO_DELAY })))
+  await ask(
+    await withUsers(source),
+    'MSET text v plain v',
+    'SADD small a b',
+    ['SADD', 'large', ...many(3000, n => [`m${n}`])],
+    'SPEXPIREAT small 4000000000000 MEMBERS 1 a',
+    'SPEXPIREAT large 4000000000123 MEMBERS 1 m1',
+    ...['text', 'large'].map(key => `BLESS SET ${key} NO-EVICT`),
+  )
+})
+beforeEach(() => ask(target, 'FLUSHALL').then(() => {}))
+afterAll(() => Promise.all([source.stop(), target.stop()]))
+
+test.each(['replication', 'dump', 'commands'])('an import by %s', async user => {
+  await ask(target, 'SET plain old', 'BLESS SET plain NO-EVICT')
+  expect(await holdfast('import', url(source, user), at(target), '--replace')).toEqual(EQUAL)
+  expect(await answers(target, QUESTIONS)).toEqual(await answers(source, QUESTIONS))
+})
+
+test('a backup and its restore', async () => {
+  expect(await holdfast('backup', 'later.rdb', at(source), '-q')).toMatchObject({ code: 0 })
+  expect(await holdfast('restore', 'later.rdb', at(target), '-q')).toMatchObject({ code: 0, err: '' })
+  expect(await answers(target, QUESTIONS)).toEqual(await answers(source, QUESTIONS))
+})
