@@ -13,6 +13,7 @@ import { nodesFile } from '../../cluster/core/describe.ts'
 import type { Standing } from '../../cluster/core/options.ts'
 import type { GossipNode } from '../../cluster/core/state.ts'
 import { TICK_MS } from '../../cluster/core/step.ts'
+import { BusMessages } from '../../cluster/messages/bus-messages.ts'
 import type { SlotMigrations } from '../../cluster/migration/slot-migrations.ts'
 import {
   CorruptNodesFile,
@@ -20,7 +21,6 @@ import {
   type NodesFile,
   parseNodesFile,
 } from '../../cluster/nodes-file.ts'
-import { BusMessages } from '../../cluster/routing/bus-messages.ts'
 import { ProxyViews } from '../../cluster/routing/proxy-views.ts'
 import type { SlotRouter } from '../../cluster/routing/router.ts'
 import type { EndpointType } from '../../cluster/topology.ts'
@@ -287,10 +287,14 @@ export class ClusterMode implements BusPort {
   }
 
   private deliver(publication: Publication, sender: GossipNode): void {
-    const { type, channel, message } = publication
+    const { type, channel, message, purpose } = publication
+    const { inbox, outbox } = this.messages
+    if (purpose === 'receipt') return outbox.hearReceipt(channel)
     const { pubsub, busy } = this.server
     const kept = (bytes: Uint8Array): Uint8Array => (busy === null ? bytes : copyOf(bytes, 0, bytes.length))
     const [name, text] = [kept(channel), kept(message)]
+    if (purpose === 'batch')
+      return this.turns.outsideScript(() => inbox.hearBatch({ channel: name, message: text }, sender))
     const kind = this.messages.hear(publication, sender)
     this.turns.outsideScript(() => {
       if (type === 'publish') return void pubsub.publish(name, text, kind)
