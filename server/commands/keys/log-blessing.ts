@@ -1,4 +1,4 @@
-/** For commands that keep the blessing of a key that they replace, but are logged as a DEL and a new value. */
+/** For commands that keep the blessing of a key that they replace, but log a DEL and a new value. */
 import type { Args } from '../../../shared/resp/args.ts'
 import type { ServerContext } from '../../engine/context.ts'
 

@@ -26,7 +26,7 @@ export function openAsSeen(sets: Sets, owner: ValueOwner, at: number): void {
   if (sets.encoding === SET_TIMED) sets.timed.hide(at)
 }
 
-/** `ctx.write` for the set at argument 1, with which the members at the arguments `[first, end)` are given. */
+/** `ctx.write` for the set at argument 1, of which the arguments `[first, end)` name members. */
 export function writeMembers(ctx: ServerContext, args: Args, first: number, end: number): number {
   const ref = ctx.write(args, 1, type.set)
   if (ref === 0 || ref === -1 || !isTimedSet(ctx.db.records.meta)) return ref

@@ -30,7 +30,7 @@ export class FieldExpiryIndex extends TimeHeap {
   }
 
   override remove(ref: number): void {
-    if (isTimedSet(this.records.word0(ref)) && this.slotOf(ref) >= 0) this.sets--
+    if (isTimedSet(this.records.word0(ref)) && this.slotOf(ref) !== -1) this.sets--
     super.remove(ref)
   }
 

@@ -75,13 +75,17 @@ const HOSTILE: [name: string, value: Buffer, message: string][] = [
   [
     'a time that is a word',
     value(25, int64(1), string(listpack('a', 'b', 'c'))),
-    'impossible expiry NaN of a hash field at byte offset 9',
+    'impossible expiry NaN of a hash field or set member at byte offset 9',
   ],
-  ['a time beyond all', value(24, int64(-1), 1), 'impossible expiry -1 of a hash field at byte offset 1'],
+  [
+    'a time beyond all',
+    value(24, int64(-1), 1),
+    'impossible expiry -1 of a hash field or set member at byte offset 1',
+  ],
   [
     'a time beyond all by adding',
     value(24, int64(2 ** 48 - 2), 1, 2, string('a'), string('b')),
-    'impossible expiry 281474976710655 of a hash field at byte offset 10',
+    'impossible expiry 281474976710655 of a hash field or set member at byte offset 10',
   ],
   ['an unknown container', value(18, 1, 3, string(members)), "unknown container 3 of a list's node"],
   ['an empty element as a node', value(18, 1, 1, string('')), 'empty node of a list at byte offset 2'],

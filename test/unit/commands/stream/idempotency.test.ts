@@ -130,6 +130,8 @@ test('other settings leave many producers to slices; a removed stream takes its 
   keyspace.values.streams.producers.forgetDue(room.now, 1000)
   expect(featuresInUse(keyspace)).toEqual({
     fieldExpiry: false,
+    memberExpiry: false,
+    blessing: false,
     idempotency: true,
     nack: true,
     arrays: false,
