@@ -86,7 +86,10 @@ const EVENTS: (() => Promise<void>)[] = [
       ['SET', 'gone', 'x', 'PX', 1],
       ['CONFIG', 'SET', 'sanitize-dump-payload', 'yes'],
       ['SADD', 's', 'a'],
+      ['BLESS', 'SET', 's', 'NO-EVICT'],
     ])
+    await until('blessed_keys', '1')
+    await ours.send('BLESS', 'CLEAR', 's', 'NO-EVICT')
     const payload = Buffer.from(plain(await ours.send('DUMP', 's')) as string, 'latin1')
     await ours.send('RESTORE', 's', 0, payload, 'REPLACE')
     await until('expired_keys_active', '1')

@@ -25,8 +25,9 @@ const hash = cases(`
   HPERSIST ttlhash~ FIELDS 1 f:$i
   HGETALL ttlhash
   HIMPORT PREPARE p <<f:$k>>
+  HIMPORT PREPARE p <<f:$k>> ; HIMPORT SET new@ p <<v>>
   HIMPORT DISCARD p
-  HIMPORT DISCARDALL`).concat({ line: 'HIMPORT SET new@ p <<v>>', once: 'HIMPORT PREPARE p <<f:$k>>' })
+  HIMPORT DISCARDALL|HELP`)
 
 const list = cases(`
   LLEN list

@@ -37,7 +37,7 @@ const keyspace = cases(
   SORT set ALPHA
   SORT list BY nosort
   UNLINK set@
-  OBJECT HELP
+  OBJECT|BLESS HELP
   WAIT 0 0
   WAITAOF 0 0 0`,
   ...on(
