@@ -38,10 +38,12 @@ export class Requests extends CommandWriter {
   /** The key of each request whose reply has not been read. */
   private unanswered: Uint8Array[] = []
   private key: Uint8Array = new Uint8Array(0)
-  /** Those of them that stand for a RENAME or RENAMENX. */
-  private readonly renames = new WeakSet<Uint8Array>()
+  /** Those of them that stand for a RENAME or RENAMENX, with the key of the value's other requests. */
+  private readonly renames = new WeakMap<Uint8Array, Uint8Array>()
   /** Those that stand for a BLESS, whose key may have expired by then. */
   private readonly blessings = new WeakSet<Uint8Array>()
+  /** The keys to bless unless their replies say that the target had them, with their databases. */
+  private readonly undecided = new Map<Uint8Array, number>()
   private db = -1
   private hasSentChunks = false
   /** The arguments of the next MSET, their number, and its first key. */
@@ -68,10 +70,21 @@ export class Requests extends CommandWriter {
     this.sent++
     this.addValue(visited)
     if (!visited.isBlessed) return
+    if (this.keepsExisting) this.undecided.set(this.key, visited.db)
+    else this.bless(visited.key.copy(), visited.db)
+  }
+
+  private bless(key: Uint8Array, db: number): void {
     this.endPairs()
-    this.key = visited.key.copy()
-    this.blessings.add(this.key)
-    this.words('BLESS', 'SET', this.key, 'NO-EVICT')
+    this.select(key, db)
+    this.blessings.add(key)
+    this.words('BLESS', 'SET', key, 'NO-EVICT')
+  }
+
+  private select(key: Uint8Array, db: number): void {
+    this.key = key
+    if (db !== this.db) this.words('SELECT', String(db))
+    this.db = db
   }
 
   private addValue(visited: Visited): void {
@@ -81,9 +94,7 @@ export class Requests extends CommandWriter {
       if (this.destination.takesMset && !this.keepsExisting) return this.addPair(visited.key, value)
     }
     const key = visited.key.copy()
-    this.key = key
-    if (db !== this.db) this.words('SELECT', String(db))
-    this.db = db
+    this.select(key, db)
     if (value instanceof ByteSlice) {
       const bytes = value.bytes.subarray(value.off, value.off + value.len)
       this.words(
@@ -116,7 +127,7 @@ export class Requests extends CommandWriter {
     image.write(owner)
     if (!this.isUndo) return
     this.key = Uint8Array.from(key)
-    this.renames.add(this.key)
+    this.renames.set(this.key, key)
     this.words(this.keepsExisting ? 'RENAMENX' : 'RENAME', name, key)
     this.key = key
     this.words('UNLINK', name)
@@ -140,7 +151,10 @@ export class Requests extends CommandWriter {
         const text = textOf(reply)
         const isKept =
           reply.kind === 'null' || text.startsWith('BUSYKEY') || (text === '0' && this.renames.has(key))
-        if (isKept) this.kept++
+        if (isKept) {
+          this.kept++
+          this.undecided.delete(this.renames.get(key) ?? key)
+        }
         // A value may expire while it is being built.
         if (isKept || (text === 'ERR no such key' && this.renames.has(key))) continue
       }
@@ -149,6 +163,10 @@ export class Requests extends CommandWriter {
       if (this.hasSentChunks) await attempt(this.session.values(due.length - n - 1 + this.unanswered.length))
       throw new Mistake(sentence(`${this.session.where} refused the key ${keyText(key)}: ${reply.bytes}`))
     }
+    if (!all || this.undecided.size === 0) return
+    for (const [key, db] of this.undecided) this.bless(key, db)
+    this.undecided.clear()
+    await this.settle(true)
   }
 
   /** Like `settle`, and waits for the replicas if they may be far behind. */

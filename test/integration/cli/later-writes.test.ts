@@ -40,3 +40,18 @@ test('a backup and its restore', async () => {
   expect(await holdfast('restore', 'later.rdb', at(target), '-q')).toMatchObject({ code: 0, err: '' })
   expect(await answers(target, QUESTIONS)).toEqual(await answers(source, QUESTIONS))
 })
+
+test('the undo of a flush brings both back from the log, and does not bless a newer key', async () => {
+  const server = await startServer('holdfast', { args: ['--backup-to', 'backups'] })
+  await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
+  const bless = ['old', 'newer', 'set'].map(key => `BLESS SET ${key} NO-EVICT`)
+  await ask(server, 'MSET old v newer v', 'SADDEX set PXAT 4000000000000 MEMBERS 1 a', ...bless)
+  await ask(server, 'SELECT 1', 'SET other v', 'BLESS SET other NO-EVICT', 'FLUSHALL')
+  await ask(server, 'SET newer w')
+  expect(await holdfast('restore', at(server), '--before-flush', '--merge')).toMatchObject({ code: 0 })
+  expect(await ask(server, 'SPEXPIRETIME set MEMBERS 1 a')).toEqual([4000000000000])
+  for (const key of ['old', 'set']) expect(await ask(server, `BLESS GET ${key}`)).toEqual(['NO-EVICT'])
+  expect(await ask(server, 'BLESS GET newer')).toEqual([])
+  expect(await ask(server, 'SELECT 1', 'BLESS GET other')).toEqual(['NO-EVICT'])
+  await server.stop()
+})
