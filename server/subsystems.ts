@@ -74,6 +74,7 @@ type RareCommand =
   | 'runVrandmember'
   | 'runXautoclaim'
   | 'runXcfgset'
+  | 'runXclaim'
   | 'runXpending'
   | 'runXsetid'
 
