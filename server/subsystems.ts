@@ -74,12 +74,18 @@ type RareCommand =
   | 'runVrandmember'
   | 'runXautoclaim'
   | 'runXcfgset'
+  | 'runXclaim'
   | 'runXpending'
   | 'runXsetid'
 
 /** Code of commands that is loaded at its first use. */
 export interface LazyCode {
   arrays(): { replyMatches: Run; replyTotal: Run }
+  blessings(): {
+    changeBlessing(ctx: NodeContext, args: Args, isBlessed: boolean): void
+    replyBlessing: Run
+    scanBlessed: Run
+  }
   readonly checks: LoadChecks
   cluster(): Record<LazySubcommand, (ctx: NodeContext, args: Args, cluster: Cluster) => void> & {
     assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void
@@ -91,6 +97,7 @@ export interface LazyCode {
     countCommand: Run
   }
   debug(): { runDebug: Run }
+  fieldsets(): Record<'discard' | 'discardAll' | 'importHash' | 'prepare', Run>
   functions(): Record<
     'deleteLibrary' | 'flushLibraries' | 'listLibraries' | 'loadLibrary' | 'replyStats' | 'restoreLibraries',
     Run
@@ -99,7 +106,14 @@ export interface LazyCode {
   increx(): { runIncrex: Run }
   json(): { readonly parsePath: typeof parsePath }
   lcs(): { replyCommon: Run }
+  memberExpiry(): {
+    addMembers: Run
+    expireMembers(ctx: NodeContext, args: Args, seconds: boolean, relative: boolean, name: string): void
+    persistMembers: Run
+    replyTimes(ctx: NodeContext, args: Args, seconds: boolean, relative: boolean): void
+  }
   migrations(): { readonly Migrations: typeof Migrations }
+  moves(): Record<'runBzmove' | 'runZmove' | 'runZmovemember', Run>
   readonly posix: LoadPosix
   sites(): ReturnType<LoadSite> & {
     runSite(ctx: NodeContext, name: string, args: Args): void

@@ -5,13 +5,17 @@ import type * as Arrays from '../commands/array/queries.ts'
 import type * as Cluster from '../commands/cluster/code.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Geo from '../commands/geo/search.ts'
+import type * as Fieldsets from '../commands/hash/fieldsets.ts'
+import type * as Blessings from '../commands/keys/bless-code.ts'
 import type * as Sort from '../commands/keys/sort-key.ts'
 import type * as Rare from '../commands/rare.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
 import type * as Functions from '../commands/scripting/function-code.ts'
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
+import type * as MemberExpiry from '../commands/set/member-expiry.ts'
 import type * as Combine from '../commands/sorted-set/combine.ts'
+import type * as Moves from '../commands/sorted-set/move-members.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
 import type * as ReadLimits from '../commands/stream/read-limits.ts'
 import type * as Xnack from '../commands/stream/xnack-code.ts'
@@ -30,6 +34,9 @@ import type * as Checks from '../verify/checks.ts'
 
 export const lazyCode: NodePorts['lazyCode'] = {
   arrays: lazyModule<typeof Arrays>(() => createRequire(import.meta.url)('../commands/array/queries.ts')),
+  blessings: lazyModule<typeof Blessings>(() =>
+    createRequire(import.meta.url)('../commands/keys/bless-code.ts'),
+  ),
   checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
   cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
   combine: lazyModule<typeof Combine>(() =>
@@ -40,6 +47,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   ),
   debug: lazyModule<typeof Debug>(() =>
     createRequire(import.meta.url)('../commands/server/debug/subcommands.ts'),
+  ),
+  fieldsets: lazyModule<typeof Fieldsets>(() =>
+    createRequire(import.meta.url)('../commands/hash/fieldsets.ts'),
   ),
   functions: lazyModule<typeof Functions>(() =>
     createRequire(import.meta.url)('../commands/scripting/function-code.ts'),
@@ -53,7 +63,13 @@ export const lazyCode: NodePorts['lazyCode'] = {
   memoryStats: lazyModule<typeof MemoryStats>(() =>
     createRequire(import.meta.url)('../commands/server/memory/reply-stats.ts'),
   ),
+  memberExpiry: lazyModule<typeof MemberExpiry>(() =>
+    createRequire(import.meta.url)('../commands/set/member-expiry.ts'),
+  ),
   migrations: lazyModule<typeof Migrate>(() => createRequire(import.meta.url)('../migration/migrations.ts')),
+  moves: lazyModule<typeof Moves>(() =>
+    createRequire(import.meta.url)('../commands/sorted-set/move-members.ts'),
+  ),
   posix: lazyModule<typeof Posix>(() =>
     createRequire(import.meta.url)('../values/array/posix-expression.ts'),
   ),

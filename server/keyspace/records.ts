@@ -2,7 +2,7 @@
  * The record: one arena block with a key, its expiry, its access clock, and its value or a reference to it.
  *
  *   word 0   access clock (24 bits) | type (3 bits) | flags (5 bits)
- *   word 1   key length (16 bits) | length of what follows the key (16 bits)
+ *   word 1   key length (16 bits) | length of what follows the key (15 bits) | BLESSED
  *   [word]   key length, when it needs more than 16 bits (LONG_KEY)
  *   [3 words] expiry in ms since 1970: low word, high word; position in the expiry index (EXPIRES)
  *   key bytes
@@ -21,7 +21,15 @@ import type { Mover } from '../memory/mover.ts'
 import { byteIndex, segmentIndex, wordIndex } from '../memory/reference.ts'
 import { blockSize, SMALL_MAX } from '../memory/size-classes.ts'
 import { collectionType } from '../rdb/types/all.ts'
-import { TYPE_BITS, TYPE_SHIFT, type TypeNumber, type, typeOf } from '../values/type-numbers.ts'
+import {
+  isTimedSet,
+  layoutOf,
+  TYPE_BITS,
+  TYPE_SHIFT,
+  type TypeNumber,
+  type,
+  typeOf,
+} from '../values/type-numbers.ts'
 import { ENCODING, LARGE, readRoot, VARIANT, writeRoot } from '../values/value-owner.ts'
 import type { Values } from '../values/values.ts'
 
@@ -31,9 +39,9 @@ export const LONG_KEY = 1 << 28
 export const BLOB = 1 << 29
 
 const TIMED_HASH = (type.hash << TYPE_SHIFT) | VARIANT
-/** Whether word 0 is that of a hash whose fields may expire. */
+/** Whether word 0 is that of a hash whose fields may expire, or of a set that is stored as such a hash. */
 export function isTimedHash(meta: number): boolean {
-  return (meta & (TYPE_BITS | VARIANT)) === TIMED_HASH
+  return (meta & VARIANT) !== 0 && ((meta & (TYPE_BITS | VARIANT)) === TIMED_HASH || isTimedSet(meta))
 }
 
 /** Whether word 0 is that of a record with a blob or a LARGE value. */
@@ -47,6 +55,9 @@ const BLOB_BYTES = 12
 /** The largest blob in bytes: lengths are int32. */
 const BLOB_MAX = 2 ** 31 - 2 ** 20
 const SHORT_KEY_MAX = 0xffff
+const TAIL_MASK = 0x7fff
+/** In word 1: the key is never evicted. */
+const BLESSED = 1 << 31
 const TWO32 = 4294967296
 
 /**
@@ -114,7 +125,7 @@ export class Records {
     if ((meta & BLOB) === 0) {
       this.valueBytes = bytes
       this.valueAt = keyAt + keyLength
-      this.valueLength = lengths >>> 16
+      this.valueLength = (lengths >>> 16) & TAIL_MASK
       return
     }
     const blob = this.blobWord(bytes, keyAt + keyLength)
@@ -133,6 +144,20 @@ export class Records {
 
   setWord0(ref: number, word: number): void {
     this.arena.words[segmentIndex(ref)]![wordIndex(ref)] = word
+  }
+
+  /** Of the loaded record. */
+  get isBlessed(): boolean {
+    return this.hasBlessing(this.ref)
+  }
+
+  hasBlessing(ref: number): boolean {
+    return (this.arena.words[segmentIndex(ref)]![wordIndex(ref) + 1]! & BLESSED) !== 0
+  }
+
+  /** A new record has no blessing, also one that `rehouse` makes; see `Database.bless`. */
+  toggleBlessing(ref: number): void {
+    this.arena.words[segmentIndex(ref)]![wordIndex(ref) + 1]! ^= BLESSED
   }
 
   clock(ref: number): number {
@@ -233,7 +258,7 @@ export class Records {
   destroy(ref: number): void {
     const meta = this.word0(ref)
     if ((meta & LARGE) !== 0 && (meta & TYPE_BITS) !== 0) {
-      this.onDiscard(typeOf(meta), this.root(ref))
+      this.onDiscard(layoutOf(meta), this.root(ref))
     }
     this.dispose(ref)
   }
@@ -307,7 +332,7 @@ export class Records {
     const w = wordIndex(ref)
     const meta = words[w]!
     const own = this.arena.goodSize(this.sizeOf(meta, words, w))
-    if (this.isLarge(ref)) return own + collectionType(typeOf(meta)).footprint(values, this.root(ref))
+    if (this.isLarge(ref)) return own + collectionType(layoutOf(meta)).footprint(values, this.root(ref))
     if ((meta & BLOB) === 0) return own
     return own + this.blobWord(this.arena.bytes[segmentIndex(ref)]!, this.tailAt(meta, words, w) + 8)
   }
@@ -353,7 +378,7 @@ export class Records {
     const size = this.sizeOf(this.meta, words, w)
     const wanted = size - this.valueLength + length
     if (wanted > SMALL_MAX || size > SMALL_MAX || blockSize(wanted) !== blockSize(size)) return false
-    words[w + 1] = (words[w + 1]! & SHORT_KEY_MAX) | (length << 16)
+    words[w + 1] = (words[w + 1]! & (SHORT_KEY_MAX | BLESSED)) | (length << 16)
     this.valueLength = length
     return true
   }
@@ -368,7 +393,7 @@ export class Records {
     const { ref, meta, bytes } = this
     const from = this.keyAt + this.keyLength
     const words = arena.words[segmentIndex(ref)]!
-    const tail = words[wordIndex(ref) + 1]! >>> 16
+    const tail = (words[wordIndex(ref) + 1]! >>> 16) & TAIL_MASK
     const blob = meta & BLOB
     this.create(meta, key, keyOff, keyLen, blob === 0 ? tail : BLOB_BYTES, expireAt)
     copyBytes(bytes, from, this.bytes, this.keyAt + this.keyLength, tail)
@@ -423,7 +448,7 @@ export class Records {
 
   private sizeOf(meta: number, words: Int32Array, w: number): number {
     const lengths = words[w + 1]!
-    let size = 8 + (lengths >>> 16)
+    let size = 8 + ((lengths >>> 16) & TAIL_MASK)
     if ((meta & LONG_KEY) === 0) size += lengths & SHORT_KEY_MAX
     else size += 4 + words[w + 2]!
     return (meta & EXPIRES) === 0 ? size : size + 12

@@ -227,6 +227,9 @@ export class Destination {
       const isForm = /payload version|Bad data format/.test(error)
       throw this.cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
+    const unblessed = needs.blessing ? await session.errorOf('BLESS', 'SET', key, 'NO-EVICT') : null
+    if (unblessed !== null && !/^ERR no such key|^OOM /.test(unblessed))
+      throw this.cannot(`it cannot keep keys from eviction (${unblessed.replace(/, with args .*/s, '')})`)
     await this.expectWrites(key, needs.fieldExpiry, flushes)
   }
 
@@ -283,6 +286,8 @@ export class Destination {
     const isValkey = this.before.valkeyVersion !== undefined
     const later = lacking(TARGETS['redis-7.2'], features).map(({ words }) => words)
     if (later.length === 0) return refusal
+    if (features.memberExpiry)
+      return `${refusal}, because it has no set members that expire; restore into Holdfast or Redis 8.12`
     if (features.arrays) return `${refusal}, because it has no arrays; restore into Holdfast or Redis 8.8`
     const remedy = features.fieldExpiry
       ? 'restore into Holdfast, Redis 7.4 or Valkey 9, or a later one'
@@ -409,6 +414,7 @@ export interface Needs {
   longestPaged: number
   /** Large hashes have no sample, and need a command for their fields' times. */
   fieldExpiry: boolean
+  blessing: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
   readonly samples: Map<string, { what: string; features: Features; payload: Uint8Array }>
 }

@@ -17,8 +17,9 @@ import { RdbError, redisLines } from '../../rdb/rdb-error.ts'
 import { TYPE_STRING, VERSION_NACK, VERSION_WRITTEN } from '../../rdb/rdb-format.ts'
 import type { ByteSlice } from '../../rdb/read/rdb-cursor.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { type } from '../../values/type-numbers.ts'
+import { isTimedSet, type } from '../../values/type-numbers.ts'
 import { deleteKey } from '../delete-key.ts'
+import { admitsLaterWrite, EXPIRING_MEMBERS } from '../later-write.ts'
 import { allowanceFor } from '../memory-limit.ts'
 import { isPastAlready } from '../past-already.ts'
 import { logRestored } from './log-restored.ts'
@@ -52,6 +53,7 @@ export const restore = command<NodeContext>({
     const old = db.write(args, 1)
     const exists = old !== 0
     const was = exists ? db.records.type(old) : null
+    const isBlessed = exists && db.records.isBlessed
     if (exists && !options.replace) return reply.error(BUSY_KEY)
     const ttl = args.int64(2)
     if (ttl === null) return reply.error(errors.notInteger)
@@ -68,12 +70,15 @@ export const restore = command<NodeContext>({
       if (exists) deleteKey(ctx, args, server.settings.lazyfreeLazyServerDel)
       return reply.ok()
     }
+    const isLater = value === COLLECTION && isTimedSet(detached.records.meta)
+    if (isLater && !admitsLaterWrite(ctx, EXPIRING_MEMBERS)) return detached.discard()
     if (exists) {
       db.remove()
       db.write(args, 1)
     }
     if (value === COLLECTION) db.adoptDetached(detached)
     else db.set(value.bytes, value.off, value.len, expires ? at : -1)
+    if (isBlessed) db.bless(true)
     const is = db.records.type(db.records.ref)
     ctx.changed(args, 1, 'g', 'restore')
     const clock = db.state.clockOf(options.idle, options.freq)

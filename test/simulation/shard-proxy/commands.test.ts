@@ -62,6 +62,28 @@ test('it shows itself as one server, so that clients do not route', () => {
   expect(client.ask('MONITOR')).toMatch(/^-ERR 'monitor' is about one node/)
 })
 
+test('a fieldset of HIMPORT is known at every shard, also at one that is used later', () => {
+  const client = it.connect(`GET ${A}`, `GET ${B}`, 'HIMPORT PREPARE p f', 'HIMPORT PREPARE gone f')
+  expect(client.ask('HIMPORT DISCARD gone')).toBe(':1')
+  for (const key of [A, B, C]) {
+    expect(client.ask(`HIMPORT SET ${key} p 1`)).toBe('+OK')
+    expect(client.ask(`HIMPORT SET ${key} gone 1`)).toBe('-ERR no such fieldset')
+  }
+  expect(it.connect('MULTI').ask('HIMPORT PREPARE p f')).toMatch(/^-ERR .*himport/)
+})
+
+test('BLESS SCAN goes through all shards', () => {
+  const client = it.connect(...[A, B, C].map(key => `SET ${key} 1`))
+  for (const key of [A, C]) expect(client.ask(`BLESS SET ${key} NO-EVICT`)).toBe(':1')
+  const found: string[] = []
+  for (let cursor = ''; cursor !== '0'; ) {
+    const [next, ...keys] = stringsOf(client.ask(`BLESS SCAN ${cursor || 0} NO-EVICT`))
+    cursor = next
+    found.push(...keys)
+  }
+  expect(found.sort()).toEqual([A, C].sort())
+})
+
 test('a client has one ID and one name at all shards', () => {
   const client = it.connect(`GET ${A}`, 'CLIENT SETNAME mine', `GET ${B}`, `GET ${C}`)
   const id = client.ask('CLIENT ID')!.slice(1)

@@ -12,6 +12,8 @@ import type { SnapshotWorker } from '../../../server/keyspace/snapshot/snapshot-
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { commandForm } from '../../../server/persistence/commands/command-image.ts'
 import { type Chunking, CommandWriter } from '../../../server/persistence/commands/command-writer.ts'
+import { dialectOf } from '../../../server/rdb/dialect.ts'
+import { VERSION_MEMBER_EXPIRY } from '../../../server/rdb/rdb-format.ts'
 import { streamState } from '../../../server/rdb/stream/stream-sink.ts'
 import type { ImageForm } from '../../../server/rdb/write/image.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
@@ -19,13 +21,14 @@ import { RdbWriter } from '../../../server/rdb/write/rdb-writer.ts'
 import { SyncLoader } from '../../../server/replication/sync-loader.ts'
 import { Slice } from '../../../server/values/slice.ts'
 import { StreamId } from '../../../server/values/stream/stream-id.ts'
-import { type } from '../../../server/values/type-numbers.ts'
+import { layoutOf, type } from '../../../server/values/type-numbers.ts'
 import type { ValueOwner } from '../../../server/values/value-owner.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
 export const PIECE = 64 * 1024
+export const LATEST_DIALECT = dialectOf(VERSION_MEMBER_EXPIRY)
 const TYPES = ['list', 'set', 'hash', 'zset', 'string', 'stream']
 
 type Words = (string | number)[]
@@ -80,7 +83,9 @@ export class Subject {
     }
     const timed = Array.from({ length: 200 }, (_, n) => `field ${n * 3}`)
     this.say('HPEXPIRE', 'hash1', 9_000_000, 'FIELDS', timed.length, ...timed)
+    this.say('SADDEX', 'set1', 'PX', 9_000_000, 'MEMBERS', timed.length, ...timed)
     for (let i = 0; i < 300; i++) this.say('SET', `key${i}`, i)
+    for (const key of ['set0', 'string1', 'small0', 'key1']) this.say('BLESS', 'SET', key, 'NO-EVICT')
   }
 
   private fillStream(key: string, size: number): void {
@@ -155,6 +160,18 @@ export class Subject {
         ['SREM', key, ...this.run('added', n)],
         ['SREM', key, ...this.members(n)],
         ['SPOP', key],
+        ['BLESS', this.pick('SET', 'CLEAR'), this.pick(key, 'string0', 'key2'), 'NO-EVICT'],
+        [
+          'SADDEX',
+          key,
+          'PX',
+          1 + this.random.below(100_000),
+          'MEMBERS',
+          2,
+          `field ${n}`,
+          ...this.members(n).slice(0, 1),
+        ],
+        ['SPERSIST', key, 'MEMBERS', 1, `field ${3 * this.random.below(200)}`],
         ['SPOP', key, 1 + this.random.below(100)],
         ['SPOP', key, this.random.below(6) === 0 ? size - this.random.below(20) : 1],
         ['SMOVE', key, this.pick('set0', 'set1'), `member ${n} ${'y'.repeat(n % 60)}`],
@@ -221,8 +238,9 @@ export class Subject {
     const consumer = this.pick('a', 'b', 'c')
     const id = `${n}-1`
     const ids = this.run('', n % 300).map(word => `${word.trim()}-1`)
-    // As the expire cycle does.
-    if (!this.keyspace.snapshotRunning) this.keyspace.values.streams.producers.forgetDue(this.room.now, 100)
+    // As the expire cycle does. How far one call gets depends on the deleted streams that are not freed yet.
+    const { producers } = this.keyspace.values.streams
+    while (!this.keyspace.snapshotRunning && producers.forgetDue(this.room.now, 100));
     this.say(
       ...this.pick<Words>(
         ['XADD', key, 'IDMP', `p${n % 40}`, `id ${n}`, '*', 'field', n],
@@ -294,8 +312,8 @@ export class Written implements Result {
     const sink = (chunk: Uint8Array, length: number) => {
       this.chunks.push(Buffer.from(chunk.subarray(0, length)))
     }
-    this.writer = new RdbWriter(sink, { lzfMaxLength: PIECE })
-    this.writer.header(12)
+    this.writer = new RdbWriter(sink, { lzfMaxLength: PIECE, dialect: LATEST_DIALECT })
+    this.writer.header()
     this.form = rdbForm(this.writer)
   }
 
@@ -363,8 +381,9 @@ export function contents(keyspace: Keyspace): string {
       records.load(ref)
       const key = `${db.index} ${records.bytes.subarray(records.keyAt, records.keyAt + records.keyLength)}`
       if (records.expireAt >= 0) times.push(`${key} ${records.expireAt}`)
+      if (records.isBlessed) times.push(`${key} is blessed`)
       if (records.type(ref) === type.stream) times.push(`${key} ${besideEntries(keyspace, db)}`)
-      if (records.type(ref) !== type.hash) return
+      if (layoutOf(records.meta) !== type.hash) return
       const { hashes } = others
       hashes.open(db)
       for (let p = hashes.walk(0); p >= 0; p = hashes.walk(p)) {

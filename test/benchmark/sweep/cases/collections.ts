@@ -23,7 +23,11 @@ const hash = cases(`
   HSETEX hash~ EX 10000 FIELDS 1 f:$i v
   HTTL|HPTTL|HEXPIRETIME|HPEXPIRETIME ttlhash FIELDS 1 f:$any
   HPERSIST ttlhash~ FIELDS 1 f:$i
-  HGETALL ttlhash`)
+  HGETALL ttlhash
+  HIMPORT PREPARE p <<f:$k>>
+  HIMPORT PREPARE p <<f:$k>> ; HIMPORT SET new@ p <<v>>
+  HIMPORT DISCARD p
+  HIMPORT DISCARDALL|HELP`)
 
 const list = cases(`
   LLEN list
@@ -65,6 +69,13 @@ const set = cases(`
   SADD new@ <<$k>>
   SREM set~ m:$i
   SMOVE set~ new~ m:$i
+  SADDEX set~ EX 10000 MEMBERS 1 new:$i
+  SEXPIRE|SPEXPIRE set~ 10000000 MEMBERS 1 m:$i
+  SEXPIREAT set~ 4000000000 MEMBERS 1 m:$i
+  SPEXPIREAT set~ 4000000000000 MEMBERS 1 m:$i
+  STTL|SPTTL|SEXPIRETIME|SPEXPIRETIME ttlset MEMBERS 1 m:$any
+  SPERSIST ttlset~ MEMBERS 1 m:$i
+  SMEMBERS ttlset
   SPOP set~
   SPOP set@ $half
   SINTER|SUNION|SDIFF set set2
@@ -98,6 +109,9 @@ const sortedSet = cases(`
   ZREM zset~ m:$i
   ZPOPMIN|ZPOPMAX zset~
   ZPOPMIN zset@ $half
+  ZMOVE zset@ new@ MIN COUNT $half
+  BZMOVE zset~ new~ MAX 1
+  ZMOVEMEMBER zset~ new~ MEMBERS 1 m:$i
   BZPOPMIN|BZPOPMAX zset~ 1
   ZMPOP 1 zset~ MIN COUNT 2
   BZMPOP 1 1 zset~ MAX COUNT 2
