@@ -59,12 +59,36 @@ export type LazySubcommand =
   | 'setSlot'
   | 'syncSlots'
 
+/** Of `commands/rare.ts`. */
+type RareCommand =
+  | 'runArinfo'
+  | 'runBitop'
+  | 'runCopy'
+  | 'runFailover'
+  | 'runHotkeysGet'
+  | 'runHotkeysStart'
+  | 'runMemoryScan'
+  | 'runRestoreChunk'
+  | 'runRestoreFinish'
+  | 'runSlotStats'
+  | 'runVrandmember'
+  | 'runXautoclaim'
+  | 'runXcfgset'
+  | 'runXpending'
+  | 'runXsetid'
+
 /** Code of commands that is loaded at its first use. */
 export interface LazyCode {
   arrays(): { replyMatches: Run; replyTotal: Run }
   readonly checks: LoadChecks
   cluster(): Record<LazySubcommand, (ctx: NodeContext, args: Args, cluster: Cluster) => void> & {
     assign(ctx: NodeContext, args: Args, cluster: Cluster, way: 'add' | 'del', width: 1 | 2): void
+    keyByKeyRefusal(ctx: NodeContext, slot: number): string | null
+  }
+  combine(): {
+    combineCommand(ctx: NodeContext, args: Args, operation: number): void
+    storeCommand(ctx: NodeContext, args: Args, operation: number, event: string): void
+    countCommand: Run
   }
   debug(): { runDebug: Run }
   functions(): Record<
@@ -82,6 +106,7 @@ export interface LazyCode {
     answerGreeting(ctx: NodeContext, args: Args): void
   }
   proxy(): { runProxy: Run }
+  rare(): Record<RareCommand, Run> & { moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void }
   readLimits(): {
     countsWithin(
       ctx: NodeContext,

@@ -6,11 +6,12 @@ import type * as Cluster from '../commands/cluster/code.ts'
 import type * as Attach from '../commands/connection/proxy-attach.ts'
 import type * as Geo from '../commands/geo/search.ts'
 import type * as Sort from '../commands/keys/sort-key.ts'
+import type * as Rare from '../commands/rare.ts'
 import type * as Sites from '../commands/replication/site-orders.ts'
 import type * as Functions from '../commands/scripting/function-code.ts'
-
 import type * as Debug from '../commands/server/debug/subcommands.ts'
 import type * as MemoryStats from '../commands/server/memory/reply-stats.ts'
+import type * as Combine from '../commands/sorted-set/combine.ts'
 import type * as StreamInfo from '../commands/stream/info/reply-stream.ts'
 import type * as ReadLimits from '../commands/stream/read-limits.ts'
 import type * as Xnack from '../commands/stream/xnack-code.ts'
@@ -31,6 +32,9 @@ export const lazyCode: NodePorts['lazyCode'] = {
   arrays: lazyModule<typeof Arrays>(() => createRequire(import.meta.url)('../commands/array/queries.ts')),
   checks: lazyModule<typeof Checks>(() => createRequire(import.meta.url)('../verify/checks.ts')),
   cluster: lazyModule<typeof Cluster>(() => createRequire(import.meta.url)('../commands/cluster/code.ts')),
+  combine: lazyModule<typeof Combine>(() =>
+    createRequire(import.meta.url)('../commands/sorted-set/combine.ts'),
+  ),
   commandFile: lazyModule<typeof CommandFile>(() =>
     createRequire(import.meta.url)('../persistence/commands/command-file.ts'),
   ),
@@ -56,6 +60,7 @@ export const lazyCode: NodePorts['lazyCode'] = {
   proxy: lazyModule<typeof Attach>(() =>
     createRequire(import.meta.url)('../commands/connection/proxy-attach.ts'),
   ),
+  rare: lazyModule<typeof Rare>(() => createRequire(import.meta.url)('../commands/rare.ts')),
   readLimits: lazyModule<typeof ReadLimits>(() =>
     createRequire(import.meta.url)('../commands/stream/read-limits.ts'),
   ),

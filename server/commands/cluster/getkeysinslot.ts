@@ -6,7 +6,6 @@ import { errors } from '../../../shared/resp/errors.ts'
 import { WITHHELD } from '../../engine/damage.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { visibleRecords } from '../keys/keys.ts'
-import { keyByKeyRefusal } from './assign-slots.ts'
 import { clusterDisabled } from './disabled.ts'
 
 export const getkeysinslot = command<NodeContext>({
@@ -29,7 +28,7 @@ export const getkeysinslot = command<NodeContext>({
     if (slot < 0 || slot >= SLOT_COUNT || count < 0) return reply.error('ERR Invalid slot or number of keys')
     server.confirmation.commit.showsAll(ctx.client)
     const isLeaving = ctx.node.cluster!.topology.migrating.has(Number(slot))
-    const refusal = isLeaving ? keyByKeyRefusal(ctx, Number(slot)) : null
+    const refusal = isLeaving ? ctx.node.lazyCode.cluster().keyByKeyRefusal(ctx, Number(slot)) : null
     if (refusal !== null) return reply.error(refusal)
     const { records } = server.keyspace
     const refs = server.keyspace.recordsInSlot(ctx.db, Number(slot), Number(count))

@@ -1,6 +1,6 @@
 /** The list commands. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { blmove } from './blmove.ts'
 import { blmovem } from './blmovem.ts'
 import { blmpop } from './blmpop.ts'
@@ -26,7 +26,7 @@ import { rpoplpush } from './rpoplpush.ts'
 import { rpush } from './rpush.ts'
 import { rpushx } from './rpushx.ts'
 
-export const listCommands: Command<ServerContext>[] = [
+export const listCommands: Command<NodeContext>[] = [
   blmove,
   blmovem,
   blmpop,

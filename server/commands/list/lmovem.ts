@@ -1,9 +1,8 @@
 import { command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { sourceAndTarget } from './list-keys.ts'
-import { moveElements } from './move-elements.ts'
 
-export const lmovem = command<ServerContext>({
+export const lmovem = command<NodeContext>({
   name: 'LMOVEM',
   group: 'list',
   since: '8.10.0',
@@ -15,5 +14,5 @@ export const lmovem = command<ServerContext>({
     'count:integer|EXACTLY exactly:integer) ordering=(OBO|BULK)]',
   flags: ['write', 'denyoom'],
   keys: sourceAndTarget,
-  run: (ctx, args) => moveElements(ctx, args, 0),
+  run: (ctx, args) => ctx.node.lazyCode.rare().moveElements(ctx, args, 0),
 })

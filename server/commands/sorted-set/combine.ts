@@ -14,12 +14,9 @@ import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { type } from '../../values/type-numbers.ts'
 import { storeResult } from '../keys/store-result.ts'
 import { readAtLeast, readLong } from '../long-argument.ts'
+import { DIFF, INTER, UNION } from './operations.ts'
 import { replyRange } from './reply-items.ts'
 import { openSources, type Source } from './sources.ts'
-
-export const UNION = 0
-export const INTER = 1
-export const DIFF = 2
 
 const SUM = 0
 const MIN = 1

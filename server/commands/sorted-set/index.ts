@@ -1,6 +1,6 @@
 /** The sorted set commands. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { bzmpop } from './bzmpop.ts'
 import { bzpopmax } from './bzpopmax.ts'
 import { bzpopmin } from './bzpopmin.ts'
@@ -37,7 +37,7 @@ import { zscore } from './zscore.ts'
 import { zunion } from './zunion.ts'
 import { zunionstore } from './zunionstore.ts'
 
-export const sortedSetCommands: Command<ServerContext>[] = [
+export const sortedSetCommands: Command<NodeContext>[] = [
   bzmpop,
   bzpopmax,
   bzpopmin,

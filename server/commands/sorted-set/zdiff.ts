@@ -1,8 +1,8 @@
 import { command, countedKeys } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { combineCommand, DIFF } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { DIFF } from './operations.ts'
 
-export const zdiff = command<ServerContext>({
+export const zdiff = command<NodeContext>({
   name: 'ZDIFF',
   group: 'sorted-set',
   since: '6.2.0',
@@ -12,7 +12,5 @@ export const zdiff = command<ServerContext>({
   syntax: 'numkeys:integer key... [WITHSCORES]',
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),
-  run(ctx, args) {
-    combineCommand(ctx, args, DIFF)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().combineCommand(ctx, args, DIFF),
 })

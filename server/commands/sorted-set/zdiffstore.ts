@@ -1,8 +1,8 @@
 import { command, countedKeys, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { DIFF, storeCommand } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { DIFF } from './operations.ts'
 
-export const zdiffstore = command<ServerContext>({
+export const zdiffstore = command<NodeContext>({
   name: 'ZDIFFSTORE',
   group: 'sorted-set',
   since: '6.2.0',
@@ -12,7 +12,5 @@ export const zdiffstore = command<ServerContext>({
   syntax: 'destination:key numkeys:integer key#1...',
   flags: ['write', 'denyoom', 'movablekeys'],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],
-  run(ctx, args) {
-    storeCommand(ctx, args, DIFF, 'zdiffstore')
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().storeCommand(ctx, args, DIFF, 'zdiffstore'),
 })

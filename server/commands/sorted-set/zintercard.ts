@@ -1,8 +1,7 @@
 import { command, countedKeys } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { countCommand } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const zintercard = command<ServerContext>({
+export const zintercard = command<NodeContext>({
   name: 'ZINTERCARD',
   group: 'sorted-set',
   since: '7.0.0',
@@ -12,7 +11,5 @@ export const zintercard = command<ServerContext>({
   syntax: 'numkeys:integer key... [LIMIT limit:integer]',
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),
-  run(ctx, args) {
-    countCommand(ctx, args)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().countCommand(ctx, args),
 })

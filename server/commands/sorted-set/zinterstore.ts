@@ -1,8 +1,8 @@
 import { command, countedKeys, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { INTER, storeCommand } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { INTER } from './operations.ts'
 
-export const zinterstore = command<ServerContext>({
+export const zinterstore = command<NodeContext>({
   name: 'ZINTERSTORE',
   group: 'sorted-set',
   since: '2.0.0',
@@ -15,7 +15,5 @@ export const zinterstore = command<ServerContext>({
   flags: ['write', 'denyoom', 'movablekeys'],
   history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],
-  run(ctx, args) {
-    storeCommand(ctx, args, INTER, 'zinterstore')
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().storeCommand(ctx, args, INTER, 'zinterstore'),
 })

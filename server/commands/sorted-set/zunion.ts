@@ -1,8 +1,8 @@
 import { command, countedKeys } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { combineCommand, UNION } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { UNION } from './operations.ts'
 
-export const zunion = command<ServerContext>({
+export const zunion = command<NodeContext>({
   name: 'ZUNION',
   group: 'sorted-set',
   since: '6.2.0',
@@ -15,7 +15,5 @@ export const zunion = command<ServerContext>({
   flags: ['readonly', 'movablekeys'],
   history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: countedKeys(1, 'RO', 'access'),
-  run(ctx, args) {
-    combineCommand(ctx, args, UNION)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().combineCommand(ctx, args, UNION),
 })

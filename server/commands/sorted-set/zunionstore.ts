@@ -1,8 +1,8 @@
 import { command, countedKeys, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { storeCommand, UNION } from './combine.ts'
+import type { NodeContext } from '../../subsystems.ts'
+import { UNION } from './operations.ts'
 
-export const zunionstore = command<ServerContext>({
+export const zunionstore = command<NodeContext>({
   name: 'ZUNIONSTORE',
   group: 'sorted-set',
   since: '2.0.0',
@@ -15,7 +15,5 @@ export const zunionstore = command<ServerContext>({
   flags: ['write', 'denyoom', 'movablekeys'],
   history: [['8.8.0', '`AGGREGATE` can be `COUNT`.']],
   keys: [...oneKey('OW', 'update'), ...countedKeys(2, 'RO', 'access')],
-  run(ctx, args) {
-    storeCommand(ctx, args, UNION, 'zunionstore')
-  },
+  run: (ctx, args) => ctx.node.lazyCode.combine().storeCommand(ctx, args, UNION, 'zunionstore'),
 })

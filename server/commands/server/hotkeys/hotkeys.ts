@@ -4,13 +4,13 @@
  */
 import { command } from '../../../../shared/command/command.ts'
 import { helpCommand } from '../../../../shared/command/help.ts'
-import type { ServerContext } from '../../../engine/context.ts'
+import type { NodeContext } from '../../../subsystems.ts'
 import { hotkeysGet } from './hotkeys-get.ts'
 import { hotkeysReset } from './hotkeys-reset.ts'
 import { hotkeysStart } from './hotkeys-start.ts'
 import { hotkeysStop } from './hotkeys-stop.ts'
 
-export const hotkeys = command<ServerContext>({
+export const hotkeys = command<NodeContext>({
   name: 'HOTKEYS',
   group: 'server',
   since: '8.6.0',

@@ -1,0 +1,17 @@
+/** The code of small commands that many servers never run. It is loaded as one part. */
+
+export { runArinfo } from './array/arinfo-code.ts'
+export { runBitop } from './bitmap/bitop-code.ts'
+export { runSlotStats } from './cluster/slot-stats-code.ts'
+export { runCopy } from './keys/copy-code.ts'
+export { runRestoreChunk, runRestoreFinish } from './keys/restore-chunk-code.ts'
+export { moveElements } from './list/move-elements.ts'
+export { runFailover } from './replication/failover-code.ts'
+export { runHotkeysGet } from './server/hotkeys/hotkeys-get-code.ts'
+export { runHotkeysStart } from './server/hotkeys/hotkeys-start-code.ts'
+export { runMemoryScan } from './server/memory/memory-scan-code.ts'
+export { runXautoclaim } from './stream/xautoclaim-code.ts'
+export { runXcfgset } from './stream/xcfgset-code.ts'
+export { runXpending } from './stream/xpending-code.ts'
+export { runXsetid } from './stream/xsetid-code.ts'
+export { runVrandmember } from './vector-set/vrandmember-code.ts'
