@@ -24,7 +24,7 @@ export interface Notable {
   readonly words: readonly string[]
   /** When a subscription arrived, monotonic ms. */
   readonly at: number
-  /** For a blocked XREAD with `$` or `+`: the ID in each stream, once a server has named them. */
+  /** For a blocked XREAD or TS.READ with `$` or `+`: the place in each key, once a server has named them. */
   after?: readonly string[]
 }
 
@@ -33,7 +33,8 @@ const NAMES: Record<Kind, string> = {
   subscription: 'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
   transaction: 'MULTI EXEC DISCARD WATCH UNWATCH',
   blocking:
-    'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD XREADGROUP WAIT WAITAOF',
+    'BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP XREAD XREADGROUP TS.READ ' +
+    'WAIT WAITAOF',
   script: 'EVAL EVAL_RO SCRIPT',
   scan: 'SCAN SSCAN HSCAN ZSCAN',
   quit: 'QUIT',
@@ -71,11 +72,14 @@ export function silencesReplies(args: Args): boolean {
 
 /** Whether it would begin at another entry if it were sent again. */
 export function readsFromNow({ name, words, after }: Notable): boolean {
-  return name === 'XREAD' && after === undefined && words.includes('$')
+  if (after !== undefined) return false
+  return name === 'TS.READ' ? words[2] === '$' : name === 'XREAD' && words.includes('$')
 }
 
 /** The words with which a blocking request goes on after it has waited. */
 export function resumed({ name, words, after = [] }: Notable, waitedMs: number): readonly string[] {
+  if (name === 'TS.READ' && after.length > 0)
+    return withRestOfTimeout(name, words.with(2, after[0]!), waitedMs)
   const resolved = words.map((word, i) =>
     word === '$' || word === '+' ? (after[i - words.length + after.length] ?? word) : word,
   )
@@ -101,6 +105,7 @@ export function timeoutMsOf({ name, words }: Notable): number {
 function placeOfTimeout(name: string, words: readonly string[]): number {
   if (name.endsWith('MPOP')) return 1
   if (name.startsWith('BLMOVE')) return 5
+  if (name === 'TS.READ') return words.findIndex((word, i) => i > 2 && keywordOf(word) === 'BLOCK') + 1
   if (!name.startsWith('XREAD')) return words.length - 1
   for (let i = 1; i < words.length && keywordOf(words[i]!) !== 'STREAMS'; i++) {
     if (keywordOf(words[i]!) === 'BLOCK') return i + 1

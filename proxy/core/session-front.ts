@@ -86,7 +86,8 @@ export abstract class SessionFront implements ConnectionEvents {
   /** Whether the requests of others may depend on what it restores. */
   get goesFirst(): boolean {
     const { requests, state } = this
-    return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || requests.next?.name === 'XREAD')
+    const follows = requests.next?.name === 'XREAD' || requests.next?.name === 'TS.READ'
+    return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || follows)
   }
 
   get awaitsReply(): boolean {

@@ -3,6 +3,7 @@ import { type Command, type CommandGroup, command } from '../../shared/command/c
 import type { ServerContext } from '../engine/context.ts'
 
 type Definition<Context extends ServerContext> = Omit<Command<Context>, 'group' | 'since'> &
+  Partial<Pick<Command<Context>, 'since'>> &
   Required<Pick<Command<Context>, 'run'>>
 
 /** Defines a command of a family. */
@@ -15,9 +16,9 @@ export function family<Context extends ServerContext>(
 ): Family<Context> {
   return ({ run, ...rest }) =>
     command<Context>({
+      since: '8.0.0',
       ...rest,
       group,
-      since: '8.0.0',
       run(ctx, args) {
         try {
           run(ctx, args)

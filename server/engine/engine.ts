@@ -163,8 +163,8 @@ export class Engine<Parts extends object = object> {
 
   /** Ends waits whose time is up or whose keys arrived, and reads on from their clients. */
   private endWaits(): void {
-    this.waiting.endLate()
     this.keyWaits.lookLate()
+    this.waiting.endLate()
     if (this.keyWaits.ready) this.keyWaits.serve()
     this.waiting.resume()
   }

@@ -262,6 +262,7 @@ export class Server {
     this.loading = loading
     this.keyspace.state.loading = loading
     if (!loading) this.keyspace.state.streamEnds.loaded()
+    if (!loading) this.keyspace.state.seriesEnds.loaded()
     this.authority.review()
   }
 

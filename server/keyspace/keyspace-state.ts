@@ -27,6 +27,7 @@ export class KeyspaceState {
   readonly bySlot: boolean
   readonly cursors: GivenCursors
   readonly streamEnds: StreamEnds
+  readonly seriesEnds: StreamEnds
   /** Wall-clock ms, sampled once per turn. */
   now: number
   /** By how much the wall clock was set back so far, ms. */
@@ -106,6 +107,7 @@ export class KeyspaceState {
     this.bySlot = bySlot
     this.cursors = new GivenCursors(random)
     this.streamEnds = new StreamEnds(this)
+    this.seriesEnds = new StreamEnds(this)
     this.now = 0
     this.setBack = 0
     this.clock = 0

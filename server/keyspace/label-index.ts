@@ -32,8 +32,13 @@ export class LabelIndex {
     this.state = state
   }
 
-  /** The keys that pass all matchers, sorted. One of these must name values, and not be negated. */
+  /**
+   * The keys that pass all matchers, sorted. Without any, all keys that have a label pass. Otherwise one of
+   * them must not be negated.
+   */
   find(matchers: readonly Matcher[]): string[] {
+    if (matchers.length === 0)
+      return [...new Set(this.labels.values().flatMap(({ keys }) => keys.values()))].sort()
     const sets = matchers.map(matcher => this.setsOf(matcher))
     const sizes = sets.map((some, i) => (matchers[i]!.isNegated ? Number.POSITIVE_INFINITY : sizeOf(some)))
     const least = sizes.reduce((best, size, i) => (size < sizes[best]! ? i : best), 0)

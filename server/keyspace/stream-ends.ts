@@ -1,6 +1,7 @@
 /**
  * Where streams ended a moment ago: a ring of the latest XADDs. An XREAD that has waited in a proxy means by
  * `$` the end at the time when its client sent it, and writers may have reached this server sooner.
+ * Time series have a ring of their own for TS.READ, whose IDs are timestamps.
  */
 import type { StreamId } from '../values/stream/stream-id.ts'
 

@@ -8,6 +8,7 @@ import type { Series } from '../../values/time-series/series.ts'
 import { NO_VALUE, parseValue } from '../../values/time-series/value-text.ts'
 import { destinationsOf } from './links.ts'
 import { integerAt } from './series-command.ts'
+import { noteEnd } from './series-end.ts'
 
 const ASTERISK = 0x2a
 
@@ -51,6 +52,7 @@ export function addSample(ctx: NodeContext, args: Args, at: number, series: Seri
   const { time, value } = sample
   const { reply } = ctx
   let isNext = true
+  noteEnd(ctx.db, series)
   if (!series.appendUsual(time, value)) {
     ctx.brief = false
     const applied = policy ?? series.policy
@@ -62,6 +64,7 @@ export function addSample(ctx: NodeContext, args: Args, at: number, series: Seri
     isNext = series.isNext(time)
     if (!series.put(time, value, applied)) return refuse(ctx, BLOCKED)
   }
+  ctx.db.grew()
   if (series.rules.length > 0) {
     if (isNext) afterAppend(series, time, value, destinationsOf(ctx, args, at))
     else afterInsert(series, time, destinationsOf(ctx, args, at))

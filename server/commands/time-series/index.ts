@@ -13,8 +13,12 @@ import { tsMadd } from './madd.ts'
 import { tsMget } from './mget.ts'
 import { tsMrange } from './mrange.ts'
 import { tsMrevrange } from './mrevrange.ts'
+import { tsNrange } from './nrange.ts'
+import { tsNrevrange } from './nrevrange.ts'
 import { tsQueryindex } from './queryindex.ts'
+import { tsQuerylabels } from './querylabels.ts'
 import { tsRange } from './range.ts'
+import { tsRead } from './read.ts'
 import { tsRevrange } from './revrange.ts'
 
 export const timeSeriesCommands = [
@@ -32,7 +36,11 @@ export const timeSeriesCommands = [
   tsMget,
   tsMrange,
   tsMrevrange,
+  tsNrange,
+  tsNrevrange,
   tsQueryindex,
+  tsQuerylabels,
   tsRange,
+  tsRead,
   tsRevrange,
 ]

@@ -18,6 +18,7 @@ import type { Series } from '../../values/time-series/series.ts'
 import { seriesType } from '../../values/time-series/series-type.ts'
 import { typeOf } from '../../values/type-numbers.ts'
 import type { Values } from '../../values/values.ts'
+import { noteEnd } from './series-end.ts'
 
 /** The series that the database has looked up last, opened in `values`; null for another type. */
 export function opened(values: Values, db: Database): Series | null {
@@ -84,10 +85,13 @@ class NamedDestinations implements Destinations {
     const key = this.args.text(this.at)
     this.name = source.rules.destinations[index]!
     const destination = otherEnd(this.ctx, key, this.name, 'write')
-    return destination?.rules.source === key ? destination : null
+    if (destination?.rules.source !== key) return null
+    noteEnd(this.ctx.db, destination)
+    return destination
   }
 
   changed(isAppended: boolean): void {
+    this.ctx.db.grew()
     reportChange(this.ctx, this.name, isAppended ? 'ts.add:dest' : null)
   }
 }

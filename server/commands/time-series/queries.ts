@@ -3,9 +3,12 @@ import { Args } from '../../../shared/resp/args.ts'
 import type { ShardQuery } from '../../search/cluster/shard-query.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { type LabelQuery, runLabelQuery, shardQueryOf } from './label-query.ts'
+import { replyJoined } from './reply-joined.ts'
+import { readQuerylabels } from './reply-labels.ts'
 import { readMget } from './reply-last.ts'
 import { readQueryindex } from './reply-names.ts'
 import { readRanges } from './reply-ranges.ts'
+import { replyRead } from './reply-read.ts'
 
 export { replyInfo } from './reply-info.ts'
 export { replyRange } from './reply-range.ts'
@@ -13,12 +16,16 @@ export { replyRange } from './reply-range.ts'
 /** With the words that it needs at least. */
 const QUERIES = new Map<string, readonly [number, (args: Args) => LabelQuery]>([
   ['TS.QUERYINDEX', [2, readQueryindex]],
+  ['TS.QUERYLABELS', [2, readQuerylabels]],
   ['TS.MGET', [3, readMget]],
   ['TS.MRANGE', [4, args => readRanges(args, false)]],
   ['TS.MREVRANGE', [4, args => readRanges(args, true)]],
 ])
 
+/** `command` is the standard name. Those that name their keys need no labels, and no other shard. */
 export function runByLabels(ctx: NodeContext, command: string, args: Args): void {
+  if (command === 'TS.READ') return replyRead(ctx, args)
+  if (!QUERIES.has(command)) return replyJoined(ctx, args, command === 'TS.NREVRANGE')
   const [, read] = QUERIES.get(command)!
   runLabelQuery(ctx, command, args, read(args))
 }

@@ -16,3 +16,9 @@ const SELECTION_SYNTAX = '[EXCLUDEEMPTY] FILTER matcher... [grouping=(GROUPBY gr
 export const RANGES_SYNTAX = `from to ${QUERY_SYNTAX} ${SHOWN_SYNTAX} ${SELECTION_SYNTAX}`
 
 export const RANGES_COMPLEXITY = `${MATCHING_COMPLEXITY}, and that of TS.RANGE for each that passes all.`
+
+const COLUMNS_SYNTAX = QUERY_SYNTAX.replace('aggregators', 'aggregators...')
+
+export const JOINED_SYNTAX = `numkeys:integer key... from to ${COLUMNS_SYNTAX}`
+
+export const JOINED_COMPLEXITY = 'That of TS.RANGE for each of K keys, and O(K*N) for N rows.'

@@ -16,6 +16,8 @@ const COMMA = 0x2c
 const CR = 13
 const LF = 10
 const NUMBER_MAX = 3 + Math.max(DOUBLE_TEXT_MAX, VALUE_TEXT_MAX)
+/** A row with more numbers counts as several. */
+const WIDE = 17
 
 /** Where a command collects its result. */
 export const result: Rows = new Rows()
@@ -38,6 +40,31 @@ function writeRows(reply: ReplyWriter, numbers: Float64Array, from: number, to: 
     buf[pos] = CR
     buf[pos + 1] = LF
     reply.pos = pos + 2
+  }
+}
+
+/** `writeRows` with the values of each row in an array of their own. */
+function writeNested(
+  reply: ReplyWriter,
+  numbers: Float64Array,
+  from: number,
+  to: number,
+  width: number,
+): void {
+  const { resp3 } = reply
+  for (let row = from; row < to; row += width) {
+    reply.array(2)
+    reply.integer(numbers[row]!)
+    reply.array(width - 1)
+    for (let i = row + 1; i < row + width; i++) {
+      reply.ensure(NUMBER_MAX)
+      const { buf, pos } = reply
+      buf[pos] = resp3 ? COMMA : PLUS
+      const end = resp3 ? writeDouble(buf, pos + 1, numbers[i]!) : writeValue(buf, pos + 1, numbers[i]!)
+      buf[end] = CR
+      buf[end + 1] = LF
+      reply.pos = end + 2
+    }
   }
 }
 
@@ -86,6 +113,8 @@ export function writeAllLabels(reply: ReplyWriter, { head, blocks }: Series): vo
 /** The rows of one series in `result`, which begin where those of the section before it end. */
 export interface Section {
   readonly end: number
+  /** Whether the values of a row are an array beside its time. */
+  readonly isNested?: boolean
   /** Writes what precedes the array of rows, from data that it owns. */
   writeHead?(reply: ReplyWriter): void
 }
@@ -93,7 +122,7 @@ export interface Section {
 /** Writes the sections of `result`: in pieces, while other clients are served, if there are many rows. */
 export function replySections(ctx: NodeContext, sections: readonly Section[], width: number): void {
   const { reply, engine } = ctx
-  const isLarge = engine.largeReplies.worthwhile(result.length / width + sections.length, 0)
+  const isLarge = engine.largeReplies.worthwhile(result.length / Math.min(width, WIDE) + sections.length, 0)
   if (isLarge && !ctx.inTransaction && !reply.muted)
     engine.largeReplies.start(ctx.client, 0, 0, new SectionWriter(result.take(), sections, width))
   else new SectionWriter(result.numbers, sections, width).write(reply, Number.POSITIVE_INFINITY)
@@ -116,7 +145,7 @@ export class SectionWriter implements Producer {
   }
 
   step(_values: unknown, _owner: unknown, reply: ReplyWriter): boolean {
-    return this.write(reply, PIECE_ELEMENTS)
+    return this.write(reply, Math.ceil(PIECE_ELEMENTS * Math.min(1, WIDE / this.width)))
   }
 
   /** Writes about so many rows and heads; false when all are written. */
@@ -131,7 +160,8 @@ export class SectionWriter implements Producer {
         reply.array((this.end - this.at) / width)
       }
       const to = Math.min(this.end, this.at + (most - written) * width) | 0
-      writeRows(reply, this.numbers, this.at, to, width)
+      const writeSome = this.sections[this.begun - 1]!.isNested ? writeNested : writeRows
+      writeSome(reply, this.numbers, this.at, to, width)
       written += (to - this.at) / width
       this.at = to
     }

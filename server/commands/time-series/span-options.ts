@@ -27,14 +27,19 @@ export function aggregateNamed(name: string): Aggregate | undefined {
 export function readBuckets(args: Args, at: number): Pick<Aggregation, 'aggregates' | 'duration'> {
   const duration = spanAt(args, at + 2)
   if (Number.isNaN(duration)) throw refusal("Couldn't parse AGGREGATION")
-  const names = args.text(at + 1, AGGREGATES_TEXT_MAX).split(',')
-  const aggregates = names.map((name, index) => {
+  const aggregates = readAggregates(args, at + 1)
+  if (duration <= 0) throw refusal('bucketDuration must be greater than zero')
+  return { aggregates, duration }
+}
+
+/** An argument that lists aggregators, with commas between. */
+export function readAggregates(args: Args, at: number): Aggregate[] {
+  const names = args.text(at, AGGREGATES_TEXT_MAX).split(',')
+  return names.map((name, index) => {
     if (name === '' && names.length > 1) throw refusal('Empty aggregation type in list')
     if (index === AGGREGATES_MAX) throw refusal('Too many aggregation types')
     const aggregate = aggregateNamed(name)
     if (aggregate === undefined) throw refusal('Unknown aggregation type')
     return aggregate
   })
-  if (duration <= 0) throw refusal('bucketDuration must be greater than zero')
-  return { aggregates, duration }
 }

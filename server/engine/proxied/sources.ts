@@ -80,6 +80,7 @@ const FINDERS: [names: string, Finder][] = [
   ['get getrange substr mget hget hmget lindex lrange xrange xrevrange xread', again('exact')],
   ['zrange zrangebyscore zrevrange zrevrangebyscore', again('exact')],
   ['json.get json.mget arget armget argetrange ts.range ts.revrange', again('exact')],
+  ['ts.nrange ts.nrevrange ts.read', again('exact')],
   ['hgetall', wholeHash],
   ['smembers', unordered('members')],
   // A client may pair their elements.

@@ -30,8 +30,11 @@ const { blocked, closed, closeAfterReply } = clientState
  */
 type Wake = 'comes' | 'grows' | 'growsOrGoes'
 
-/** The client's reply after a timeout: a null, or a null array. */
-type TimeoutReply = 'null' | 'nullArray'
+/**
+ * The client's reply after a timeout: a null, or a null array. With `rest` its command runs a last time, and
+ * replies with what there is; if it cannot run then, the reply is an empty array.
+ */
+type TimeoutReply = 'null' | 'nullArray' | 'rest'
 
 /** What a client waits for. */
 export interface KeyWish {
@@ -87,6 +90,7 @@ class KeyWait extends Wait {
   }
 
   timeoutReply(): string {
+    if (this.wish.reply === 'rest') return '*0\r\n'
     return this.client.resp3 ? '_\r\n' : this.wish.reply === 'null' ? '$-1\r\n' : '*-1\r\n'
   }
 
@@ -135,6 +139,11 @@ export class KeyWaits implements KeyWaiters {
   get mindedKeys(): number {
     if (this.minding === 0) return 0
     return [...this.byKey.values()].filter(waits => [...waits].some(wait => wait.mindsLoss)).length
+  }
+
+  /** The deadline of the running command if it has waited, and else null. */
+  get servedDeadline(): number | null {
+    return this.served?.deadline ?? null
   }
 
   /** See `ServerContext.waitForKeys`. */

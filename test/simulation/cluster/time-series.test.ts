@@ -9,6 +9,8 @@ import { clusterOf, idOf, PORT, Shards, slotOf } from './shards.ts'
 const QUERIES = [
   'TS.QUERYINDEX kind=(t,sum)',
   'TS.MGET LATEST WITHLABELS FILTER kind=(t,sum)',
+  'TS.QUERYLABELS LABELS',
+  'TS.QUERYLABELS VALUES room FILTER kind=t room!=1',
   'TS.MGET FILTER kind=none',
   'TS.MRANGE - + SELECTED_LABELS room absent FILTER kind=t room!=1',
   'TS.MREVRANGE - + LATEST COUNT 2 AGGREGATION min,max 2 EMPTY FILTER kind=(t,sum)',
@@ -43,7 +45,7 @@ function filled(servers: number, ...directives: string[]): Shards {
 }
 
 test('primaries and replicas answer, also through a failover with quorum writes', () => {
-  expect(EXPECTED.map(reply => /^\*\d+/.exec(reply!)![0]).join('')).toBe('*20*20*0*14*20*4*1')
+  expect(EXPECTED.map(reply => /^\*\d+/.exec(reply!)![0]).join('')).toBe('*20*20*2*3*0*14*20*4*1')
   const shards = filled(9, 'quorum-writes receipt')
   const { servers, world } = shards
   for (const server of [servers[0]!, servers[8]!]) expect(say(world, server, ...QUERIES)).toEqual(EXPECTED)

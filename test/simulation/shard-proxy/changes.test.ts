@@ -124,6 +124,22 @@ test('a blocked pop, an open transaction and a script follow their slot', () => 
   expect(reasons()).toEqual([])
 })
 
+test('a blocked read of a series follows its slot', () => {
+  const { connect, move, scene, world } = start()
+  const writer = connect(`TS.ADD ${A} 1 1 LABELS a x`, `TS.ADD ${B} 1 1 LABELS b y`)
+  const reader = connect()
+  reader.send(`TS.READ ${A} $ BLOCK 0 2`)
+  world.run(20)
+  writer.ask(`TS.ADD ${A} 2 2`)
+  expect(stringsOf(writer.ask('TS.QUERYLABELS LABELS'))).toEqual(['a', 'b'])
+  move(A, scene.owner(B)!)
+  writer.ask(`TS.ADD ${A} 3 3`)
+  world.run(20)
+  expect(reader.replies).toEqual([writer.ask(`TS.RANGE ${A} 2 +`)])
+  expect(writer.ask(`TS.NRANGE 2 ${A} ${A} 3 3`)).toBe('*1\r\n*2\r\n:3\r\n*2\r\n+3\r\n+3')
+  expect(writer.ask(`TS.NRANGE 2 ${A} ${B} - +`)).toMatch(/^-CROSSSLOT/)
+})
+
 test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', () => {
   const { all, connect, move, scene } = start()
   const client = connect()

@@ -129,6 +129,7 @@ const VALID = [
   'FT.AGGREGATE all * LOAD *',
   'FT.TAGVALS all b',
   'TS.QUERYINDEX a=SECRET',
+  'TS.QUERYLABELS VALUES a',
   'SORT shop:list BY nosort GET billing:SECRET*',
   'CLIENT TRACKING ON BCAST',
   'SCAN 0 COUNT 1000',

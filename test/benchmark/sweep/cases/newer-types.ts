@@ -148,6 +148,8 @@ const timeSeries: Suite = {
     TS.ADD|TS.MADD series~ 1000000$i 1
     TS.ADD series~ $any 1
     TS.INCRBY|TS.DECRBY series~ 1 TIMESTAMP 1000000$i
+    TS.NRANGE|TS.NREVRANGE 2 series series - + COUNT 10
+    TS.READ series - MAX_COUNT 10
     TS.ALTER series RETENTION 0
     TS.DEL series@ 2 $half
     TS.CREATE new@ LABELS kind new`,
@@ -157,6 +159,7 @@ const timeSeries: Suite = {
     },
     ...wholeValue('series'),
     { line: 'TS.QUERYINDEX id=1', on: 'labelled' },
+    { line: 'TS.QUERYLABELS VALUES id FILTER zone=1', on: 'labelled' },
     { line: 'TS.MGET FILTER zone=1', on: 'labelled' },
     { line: 'TS.MRANGE|TS.MREVRANGE - + FILTER zone=1', on: 'labelled' },
     { line: 'TS.MRANGE - + FILTER zone=(1,2) GROUPBY zone REDUCE sum', on: 'labelled' },

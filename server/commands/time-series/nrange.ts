@@ -1,0 +1,17 @@
+import { countedKeys } from '../../../shared/command/command.ts'
+import { JOINED_COMPLEXITY, JOINED_SYNTAX } from './query-syntax.ts'
+import { seriesCommand } from './series-command.ts'
+
+export const tsNrange = seriesCommand({
+  name: 'TS.NRANGE',
+  since: '8.10.0',
+  arity: -5,
+  summary: 'Gives several series side by side, with a row for each time, the earliest first.',
+  complexity: JOINED_COMPLEXITY,
+  syntax: JOINED_SYNTAX,
+  flags: ['readonly', 'movablekeys'],
+  keys: countedKeys(1, 'RO', 'access'),
+  run(ctx, args) {
+    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.NRANGE', args)
+  },
+})
