@@ -1,4 +1,4 @@
-/** FT.CURSOR: the further rows of an FT.AGGREGATE with WITHCURSOR. */
+/** FT.CURSOR: the further rows of an FT.AGGREGATE or FT.HYBRID with WITHCURSOR. */
 import { type Command, command } from '../../../shared/command/command.ts'
 import { helpCommand } from '../../../shared/command/help.ts'
 import type { Args } from '../../../shared/resp/args.ts'

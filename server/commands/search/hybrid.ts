@@ -10,7 +10,8 @@ export const ftHybrid = searchCommand({
     '[KNN (knn-count:integer knn-option...)] [RANGE (range-count:integer range-option...)] ' +
     '[FILTER filter] ["YIELD_SCORE_AS" vector-score] ' +
     '[COMBINE (method=(RRF|LINEAR) count:integer [option...])] [NOSORT] [step...] ' +
-    'PARAMS (nargs:integer (parameter value)...) [TIMEOUT timeout:integer]',
+    'PARAMS (nargs:integer (parameter value)...) [TIMEOUT timeout:integer] ' +
+    '[cursor=(WITHCURSOR [COUNT read-size:integer] [MAXIDLE idle-time:integer])]',
   flags: ['readonly'],
   route: 'query:first',
   tips: ['nondeterministic_output'],

@@ -12,6 +12,7 @@ import { bytesOfNames, writeRows } from './reply.ts'
 import type { Aggregation } from './request.ts'
 import { pull } from './rows.ts'
 import type { Flow, Run } from './stages.ts'
+import { bytesOf, type Row } from './value.ts'
 
 const UNLIMITED = 2 ** 31
 const CURSORS_MAX = 1024
@@ -39,6 +40,14 @@ function* capped(rows: Flow, run: Run, most: number): Flow {
   let seen = 0
   for (const row of rows) yield row !== undefined && ++seen > most ? undefined : row
   run.total ??= seen
+}
+
+/** The rows from the last to the first. They leave the list and the budget. */
+function* handedOut(rows: Row[], { budget }: Run): Flow {
+  for (let row = rows.pop(); row !== undefined; row = rows.pop()) {
+    budget.take(-bytesOf(row))
+    yield row
+  }
 }
 
 export class Aggregations {
@@ -78,10 +87,31 @@ export class Aggregations {
       run.budget.expectRoom(bytesOfNames(request, rows.length))
       return reply => writeRows(reply, request, rows, run.total!)
     }
+    const cursor = this.add(index, request, owner, run, flow)
+    cleanup.move()
+    return yield* this.next(cursor)
+  }
+
+  /** Makes a cursor of each list of rows, or none at all, and returns their IDs. */
+  keep(index: Index, request: Aggregation, owner: string, lists: readonly (readonly Row[])[]): number[] {
+    using cleanup = new DisposableStack()
+    const ids = lists.map(rows => {
+      const run = this.newRun()
+      cleanup.use(run.budget)
+      run.budget.take(rows.reduce((sum, row) => sum + bytesOf(row), request.bytes))
+      const cursor = this.add(index, request, owner, run, handedOut(rows.toReversed(), run))
+      cleanup.defer(() => this.close(cursor))
+      return cursor.id
+    })
+    cleanup.move()
+    return ids
+  }
+
+  private add(index: Index, request: Aggregation, owner: string, run: Run, flow: Flow): Cursor {
     if (this.cursors.size >= CURSORS_MAX)
       throw new SearchError(`ERR There may be at most ${CURSORS_MAX} cursors`)
     run.budget.take(CURSOR_BYTES)
-    const { count } = request.cursor
+    const { count, idleMs } = request.cursor!
     const cursor = {
       id: this.newId(),
       index,
@@ -90,11 +120,10 @@ export class Aggregations {
       run,
       flow,
       count,
-      expiresAt: 0,
+      expiresAt: this.now() + idleMs,
     }
     this.cursors.set(cursor.id, cursor)
-    cleanup.move()
-    return yield* this.next(cursor)
+    return cursor
   }
 
   /** FT.CURSOR READ; a `count` of 0 keeps the last one. */
@@ -170,7 +199,7 @@ export class Aggregations {
   }
 
   /** A cursor has rows that one user could read when it began: new key patterns end it. */
-  private ownerOf(user: string): string {
+  ownerOf(user: string): string {
     const selectors = this.server.host.users.get(user)?.selectors ?? []
     return JSON.stringify([user, ...selectors.map(selector => selector.describeKeys())])
   }

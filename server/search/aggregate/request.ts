@@ -14,7 +14,7 @@ import { bytesOf } from './value.ts'
 const CURSOR_COUNT = 1000
 const IDLE_MS_MAX = 300_000
 
-interface CursorOptions {
+export interface CursorOptions {
   /** Rows for each reply. */
   readonly count: number
   readonly idleMs: number
@@ -57,7 +57,8 @@ export function parseAggregate(
   return { ...builder.finish(), cursor, bytes: bytesOf(texts) + query.bytes + steps.bytes }
 }
 
-function readCursor(words: Words): CursorOptions {
+/** After WITHCURSOR. */
+export function readCursor(words: Words): CursorOptions {
   let [count, idleMs] = [0, 0]
   for (;;) {
     if (words.take('COUNT')) count = words.count()

@@ -1,6 +1,7 @@
 /** Reads a request of FT.HYBRID: SEARCH, VSIM, and then steps and options. */
 import type { Args } from '../../../shared/resp/args.ts'
-import { type Load, type Pipeline, PipelineBuilder } from '../aggregate/pipeline.ts'
+import { type Load, PipelineBuilder } from '../aggregate/pipeline.ts'
+import { type Aggregation, type CursorOptions, readCursor } from '../aggregate/request.ts'
 import { StepList } from '../aggregate/step-list.ts'
 import { bytesOf } from '../aggregate/value.ts'
 import { notBuilt, SearchError } from '../error.ts'
@@ -32,13 +33,11 @@ export interface Branch {
   readonly column: number
 }
 
-/** Its `scoreColumns` are for the fused score. */
-export interface Hybrid extends Pipeline {
+/** Its `scoreColumns` are for the fused score. With a cursor it has no stages. */
+export interface Hybrid extends Aggregation {
   readonly text: Branch
   readonly vectors: Branch
   readonly metric: VectorField['metric']
-  /** About what it takes on the heap. */
-  readonly bytes: number
 }
 
 interface Combine {
@@ -54,7 +53,7 @@ export function parseHybrid(args: Args, definition: Definition, dialect: number)
   const options = { ...defaultQueryOptions(Math.max(2, dialect)), scoresTags: false }
   const search = readSearch(words, options)
   const vsim = readVsim(words, definition)
-  const { combine, steps, expands, isUnsorted } = readRest(words, options)
+  const { combine, cursor, steps, expands, isUnsorted } = readRest(words, options)
   const { window, shares, scoreAs } = combine
 
   const query = parseQuery(search.text, definition, options)
@@ -71,12 +70,13 @@ export function parseHybrid(args: Args, definition: Definition, dialect: number)
   for (const load of loads) if (load === '*' || ![vsim.scoreAs, scoreAs].includes(load.as)) builder.load(load)
   const vectors = { query: near, count, share: shares[1], column: yielded(vsim.scoreAs) }
   const fused = scoreAs === null ? [] : [yielded(scoreAs)]
-  steps.build(builder)
-  if (!isUnsorted && !builder.isArranged) builder.limit(0, ROWS)
+  if (cursor === null) steps.build(builder)
+  if (cursor === null && !isUnsorted && !builder.isArranged) builder.limit(0, ROWS)
   const pipeline = builder.finish()
   return {
     ...pipeline,
     scoreColumns: [...pipeline.scoreColumns, ...fused],
+    cursor,
     text,
     vectors,
     metric: vsim.field.vector!.metric,
@@ -130,24 +130,31 @@ function readCombine(words: Words): Combine {
 function readRest(
   words: Words,
   options: QueryOptions,
-): { combine: Combine; steps: StepList; expands: boolean; isUnsorted: boolean } {
+): {
+  combine: Combine
+  cursor: CursorOptions | null
+  steps: StepList
+  expands: boolean
+  isUnsorted: boolean
+} {
   const steps = new StepList(words, RESULTS_MAX, true)
   let combine: Combine = { window: WINDOW, shares: byPlace(RRF_CONSTANT), scoreAs: null }
   let [expands, isUnsorted] = [false, false]
+  let cursor: CursorOptions | null = null
   while (!words.done) {
     if (words.take('COMBINE')) combine = readCombine(words)
+    else if (words.take('WITHCURSOR')) cursor = readCursor(words)
     else if (words.take('NOSORT')) isUnsorted = true
     else if (words.take('FORMAT')) expands = readExpands(words)
     else if (['PARAMS', 'TIMEOUT'].includes(words.peek())) readQueryOption(words, options)
     else if (!steps.read()) throw refusal(words)
   }
   if (isUnsorted && steps.isSorted) throw new SearchError('NOSORT is not allowed with SORTBY')
-  return { combine, steps, expands, isUnsorted }
+  return { combine, cursor, steps, expands, isUnsorted }
 }
 
 function refusal(words: Words, place = ''): SearchError {
-  if (['WITHCURSOR', 'EXPLAINSCORE'].includes(words.peek()))
-    return notBuilt(`The option ${words.peek()} of FT.HYBRID`)
+  if (words.peek() === 'EXPLAINSCORE') return notBuilt('The option EXPLAINSCORE of FT.HYBRID')
   return new SearchError(
     words.peek() === 'DIALECT'
       ? 'DIALECT is not supported in FT.HYBRID or any of its subqueries: set search-default-dialect'

@@ -41,7 +41,7 @@ test.each([
   ['RANGE 2 EPSILON 1', '-Missing required argument RADIUS'],
   ['COMBINE LINEAR 2 ALPHA 1', '-Missing value for BETA'],
   ['YIELD_SCORE_AS s COMBINE RRF 2 YIELD_SCORE_AS s', '-Property `s` specified more than once'],
-  ['WITHCURSOR', '-ERR The option WITHCURSOR of FT.HYBRID is not supported'],
+  ['EXPLAINSCORE', '-ERR The option EXPLAINSCORE of FT.HYBRID is not supported'],
 ])('VSIM @v $q %s', (words, expected) => {
   expect(hybrid(`${TEA} VSIM @v $q ${words}`)).toBe(expected)
 })
@@ -130,4 +130,27 @@ test('a profile has the results, the tests of each clause, and the rows of each 
     total_results: 5,
     Profile: { Shards: [{ SEARCH: {}, VSIM: { 'Iterators profile': { Type: 'VECTOR' } } }] },
   })
+})
+
+test('WITHCURSOR gives a cursor for each ranking', () => {
+  const own = filled()
+  const request = `${TEA} VSIM @v $q KNN 2 K 3 WITHCURSOR COUNT 2 MAXIDLE 50 ${PARAMS}`
+  const open = () => objectOf(own.ask(`FT.HYBRID i ${request}`))
+  const read = (id: number): string => {
+    const reply = own.ask(`FT.CURSOR READ i ${id}`)
+    return typeof reply === 'string' ? reply : `${reply[0].slice(1).flat().join(' ')}, ${reply[1] === id}`
+  }
+  const { SEARCH, VSIM, warnings } = open()
+  expect(warnings).toEqual([])
+  expect([SEARCH, VSIM, SEARCH, VSIM].map(read)).toEqual([
+    '__key c __score 3 __key b __score 2, true',
+    '__key a __score 1 __key b __score 0.5, true',
+    '__key e __score 1, false',
+    '__key c __score 0.2, false',
+  ])
+  const unread = open()
+  own.pass(51)
+  expect(read(unread.VSIM)).toMatch(/^-Cursor not found/)
+  expect(own.ask('FT.CURSOR GC i 0')).toBe(2)
+  expect(own.ask(`FT.PROFILE i HYBRID QUERY ${request}`)).toBe('-FT.PROFILE does not support cursor')
 })
