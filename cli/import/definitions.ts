@@ -186,12 +186,12 @@ export class Definitions {
       ({ requests }) => requests[0]![0]!,
     )
     for (const name of flags.merge ? [] : present.keys())
-      if (!this.indexes.has(name)) await this.send(target, 0, name, [['FT.DROPINDEX', name]])
+      if (!this.indexes.has(name)) await this.send(target, 0, name, [dropping(name)])
     for (const [name, described] of this.indexes) {
       const exact = stored.find(each => each.name === name)?.requests.map(scanning)
       const isSame = JSON.stringify(present.get(name)) === JSON.stringify(described)
       if (!exact && (isSame || this.made.has(both(name, present)))) continue
-      const requests = [...(present.has(name) ? [['FT.DROPINDEX', name]] : []), ...(exact ?? described)]
+      const requests = [...(present.has(name) ? [dropping(name)] : []), ...(exact ?? described)]
       // The source may have altered an index since its snapshot, so that one is compared the next time.
       if (!(await this.send(target, 0, name, requests))) continue
       const copies = this.ofTarget('indexes', await indexesOf(target))
@@ -230,4 +230,9 @@ function shapeOf(requests: StoredIndex['requests'] = []): string {
 /** The keys of a snapshot have arrived before its indexes. */
 function scanning(words: readonly string[]): readonly string[] {
   return words.filter((word, at) => at < 2 || !/^SKIPINITIALSCAN$/i.test(word))
+}
+
+/** Without the option, a temporary index would take its documents along. */
+function dropping(index: string): string[] {
+  return ['FT.DROPINDEX', index, '_FORCEKEEPDOCS']
 }

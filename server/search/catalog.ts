@@ -9,7 +9,7 @@ import type { Server } from '../engine/server.ts'
 import { SearchError } from './error.ts'
 import type { Index } from './index/index.ts'
 import type { Indexes } from './indexes.ts'
-import { parseDefinition } from './schema/parse-definition.ts'
+import { asCreated, parseDefinition } from './schema/parse-definition.ts'
 import { isReplayed, type Parts, partsOf, store, storedForm } from './stored.ts'
 import { type KeyTest, Visibility } from './visibility.ts'
 
@@ -41,7 +41,7 @@ export class Catalog {
       if (indexes.all.length >= INDEXES_MAX)
         throw new SearchError(`ERR There may be at most ${INDEXES_MAX} indexes`)
     }
-    this.define(name, [words])
+    this.define(name, [isReplayed(server) ? words : asCreated(words)])
     // Release 0.3.0 drops an index without them.
     indexes.lexicon.dropSynonyms(name)
     if (!isReplayed(server)) this.beginScan(name, indexes.get(name).definition.skipsInitialScan)
@@ -94,20 +94,30 @@ export class Catalog {
     throw new SearchError('NOPERM No permissions to access a key')
   }
 
-  /** Returns how many there were. */
-  deleteKeys(ctx: ServerContext, keys: readonly string[]): number {
-    const before = ctx.dirty
+  /** Returns how many there were. Without `ctx` no command runs: the server deletes them of its own accord. */
+  deleteKeys(ctx: ServerContext | null, keys: readonly string[]): number {
     const { keyspace, settings } = this.server
+    const { events } = keyspace.state
     const db = keyspace.databases[0]!
+    const changer = ctx ?? this.server
+    const before = changer.dirty
     for (const name of keys) {
       const key = latin1Bytes(name)
       if (db.writeKey(key, 0, key.length) === 0) continue
       db.remove()
-      ctx.dirty++
-      ctx.logAs(deletion(settings.lazyfreeLazyServerDel))?.bytes(key)
-      ctx.events.changed(0, key, 0, key.length, 'g', 'del')
+      changer.dirty++
+      if (ctx === null) events.log?.expired(0, key)
+      else ctx.logAs(deletion(settings.lazyfreeLazyServerDel))?.bytes(key)
+      events.changed(0, key, 0, key.length, 'g', 'del')
     }
-    return ctx.dirty - before
+    return changer.dirty - before
+  }
+
+  /** Whether FT.DROPINDEX deletes the documents without DD, as Redis does for a temporary index. */
+  ownsDocuments(nameOrAlias: string): boolean {
+    return (
+      !isReplayed(this.server) && this.indexes.definitionOf(nameOrAlias)?.lifetime?.isFromCreation === true
+    )
   }
 
   aliasesOf(name: string): string[] {
@@ -145,12 +155,7 @@ export class Catalog {
   /** Null if there is no such index. One whose definition cannot be read may cover any key. */
   prefixesOf(nameOrAlias: string): readonly string[] | null {
     if (this.indexes.resolve(nameOrAlias) === undefined) return null
-    try {
-      return this.indexes.get(nameOrAlias).definition.prefixes
-    } catch (error) {
-      if (error instanceof SearchError) return ['']
-      throw error
-    }
+    return this.indexes.definitionOf(nameOrAlias)?.prefixes ?? ['']
   }
 
   /** `words` follow the name in FT.CREATE. */

@@ -35,6 +35,8 @@ interface Known {
 export class Indexes implements KeyChanges, Surroundings {
   /** Those that can be used. */
   all: Index[] = []
+  /** Those of them that have TEMPORARY. */
+  temporary: Index[] = []
   readonly keyspace: Keyspace
   readonly linguist: Linguist
   readonly lexicon: Lexicon
@@ -75,7 +77,15 @@ export class Indexes implements KeyChanges, Surroundings {
     if (resolved === undefined) throw new SearchError(missing)
     const { index } = this.known.get(resolved)!
     if (index instanceof SearchError) throw index
+    index.idleMs = 0
     return index
+  }
+
+  /** Null unless the index can be used. Unlike `get`, this is no use of it. */
+  definitionOf(name: string): Definition | null {
+    const resolved = this.resolve(name)
+    const index = resolved === undefined ? null : this.known.get(resolved)!.index
+    return index instanceof Index ? index.definition : null
   }
 
   synonymsOf(index: string, word: string): [group: string, words: string[]][] {
@@ -129,6 +139,10 @@ export class Indexes implements KeyChanges, Surroundings {
     }
     if (definition.fields.some(({ vector }) => vector?.wantsCompression))
       this.server.logger.warning(`COMPRESSION has no effect: the index '${name}' keeps its vectors whole`)
+    if (definition.lifetime?.isFromCreation === false)
+      this.server.logger.warning(
+        `The index '${name}' is TEMPORARY: once it has been queried, it can expire with all its documents`,
+      )
     // What FT.ADD puts first holds for later writes. A shard cannot tell that from a missed drop.
     const before = stored.replace(/^\[\["(SCORE|LANGUAGE|PAYLOAD)_FIELD","__\w+",/, '[[')
     if (old?.index instanceof Index && before === old.stored && !this.keyspace.state.bySlot) {
@@ -150,6 +164,7 @@ export class Indexes implements KeyChanges, Surroundings {
 
   private list(): void {
     this.all = [...this.known.values()].map(({ index }) => index).filter(index => index instanceof Index)
+    this.temporary = this.all.filter(({ definition }) => definition.lifetime !== null)
     this.prefixes = new Prefixes(this.all)
     listen(this.keyspace.databases[0]!, this, this.all.length > 0)
     if (this.hasWork) this.wake()
@@ -200,7 +215,10 @@ export class Indexes implements KeyChanges, Surroundings {
   }
 
   private refresh(key: string): void {
-    for (const index of this.prefixes.covering(key)) index.refresh(key)
+    for (const index of this.prefixes.covering(key)) {
+      index.idleMs = 0
+      index.refresh(key)
+    }
   }
 
   // Saved graphs

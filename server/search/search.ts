@@ -31,15 +31,18 @@ export class Search {
   /** Calls of commands that read an index. */
   queries = 0
   readonly runner: Runner
+  private readonly engine: Engine
   private readonly server: Server
   private readonly port: SearchPort
   private readonly patterns: Patterns
   private readonly wake: () => void
   private loaded: Code.Indexes | null = null
   private running: Code.Aggregations | null = null
+  private temporaries: Code.Temporaries | null = null
 
   constructor(engine: Engine, port: SearchPort, patterns: Patterns, addWork: AddWork) {
     const { server } = engine
+    this.engine = engine
     this.server = server
     this.port = port
     this.patterns = patterns
@@ -96,6 +99,8 @@ export class Search {
     this.loaded?.handOutGraphs()
     if (this.loaded?.hasWork) this.wake()
     this.running?.cron()
+    if (this.loaded?.temporary.length)
+      (this.temporaries ??= new this.code.Temporaries(this.engine, this.loaded)).cron()
   }
 
   visibility(ctx: ServerContext, args: Args): Visibility {

@@ -42,7 +42,7 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
     try {
       const [created, ...added] = partsOf(value)
       const requests = [
-        ['FT.CREATE', name, ...created!],
+        ['FT.CREATE', name, ...awaitingQuery(created!)],
         ...added.map(fields => ['FT.ALTER', name, 'SCHEMA', 'ADD', ...fields]),
         ...(aliases.get(name) ?? []).map(alias => ['FT.ALIASADD', alias.name, name]),
         ...(synonyms.get(name) ?? []),
@@ -106,4 +106,9 @@ export async function restoreIndexes(
     }
   }
   return created.size
+}
+
+/** A temporary index must not expire with its documents before applications have come to the copy. */
+function awaitingQuery(words: readonly string[]): readonly string[] {
+  return words.some(word => /^TEMPORARY$/i.test(word)) ? ['IDLE_FROM', 'QUERY', ...words] : words
 }

@@ -11,6 +11,7 @@ export const ftCreate = searchCommand({
     'index [ON data-type] [PREFIX (count:integer prefix...)] [LANGUAGE language] [SCORE score:double] ' +
     '[FILTER filter] ["LANGUAGE_FIELD" language-field] ["PAYLOAD_FIELD" payload-field] ' +
     '["SCORE_FIELD" score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
+    '[TEMPORARY seconds:integer] ' +
     'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],
   run({ db, reply }, args, { catalog }) {

@@ -7,7 +7,7 @@ import { searchCommand } from './search-command.ts'
 export const ftDropindex = searchCommand({
   name: 'FT.DROPINDEX',
   arity: -2,
-  summary: 'Removes an index and its aliases; with DD also the keys of its documents.',
+  summary: 'Removes an index and its aliases; with DD, or if it is temporary, also its documents.',
   complexity: 'O(1), or with DD O(N) for N documents, which are deleted at once.',
   syntax: 'index [DD]',
   flags: ['write'],
@@ -18,7 +18,7 @@ export const ftDropindex = searchCommand({
 /** `deletes`: what happens to the documents without an option. A Redis primary adds _FORCEKEEPDOCS. */
 export function dropIndex(ctx: NodeContext, args: Args, deletes: boolean): void {
   const { catalog } = ctx.node.search
-  let withKeys = deletes
+  let withKeys = deletes || catalog.ownsDocuments(args.text(1))
   for (let i = 2; i < args.argc; i++) {
     if (args.is(i, '_FORCEKEEPDOCS') || (deletes && args.is(i, 'KEEPDOCS'))) withKeys = false
     else if (!deletes && args.is(i, 'DD')) withKeys = true

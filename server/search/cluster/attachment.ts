@@ -22,6 +22,7 @@ const VERBS: Readonly<Record<Verb, number>> = {
   VERSIONS: 0,
   MERGE: flagBit.write,
   PURGE: flagBit.write,
+  IDLE: 0,
   FLUSHED: 0,
   CHANGE: flagBit.write,
   OFFSET: 0,

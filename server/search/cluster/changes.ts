@@ -61,12 +61,14 @@ export class Changes {
     const { register, antiEntropy } = this.around
     const { isReplica } = ctx.server.keyspace.state
     const words = [name, ...textsOf(args, 1)]
+    const isBare = name.includes('DROPINDEX') && words.every((word, at) => at < 2 || word === '')
+    const deletes = deletesDocuments(words) || (isBare && this.around.search.catalog.ownsDocuments(words[1]!))
     if (!ctx.mayWait()) {
-      if (deletesDocuments(words) && !this.around.map.isAlone)
+      if (deletes && !this.around.map.isAlone)
         throw new SearchError('ERR In a cluster, documents cannot be dropped in a transaction or script')
       return isReplica ? plain() : this.spread(plain)
     }
-    if (deletesDocuments(words)) return this.dropWithDocuments(ctx, args)
+    if (deletes) return this.dropWithDocuments(ctx, args)
     const outcome: Outcome = { error: null, count: null }
     const result = (): number | null => outcome.count
     if (isReplica) return replyAfter(ctx, done => this.forward(words, done, outcome), result)
@@ -82,10 +84,10 @@ export class Changes {
   }
 
   /** PURGE: deletes the documents of this shard. A key that is on its way would survive at the other end. */
-  purge(ctx: ServerContext, { index, keys }: Purge): void {
-    const { map, search } = this.around
+  purge(ctx: ServerContext | null, { index, keys }: Purge): void {
+    const { local, map, search } = this.around
     const { catalog } = search
-    const doomed = catalog.keysToDelete(index, keyTestOf(ctx.server, keys, 'write'))
+    const doomed = catalog.keysToDelete(index, keyTestOf(local.server, keys, 'write'))
     if (map.isMoving) throw new SearchError('TRYAGAIN Documents cannot be dropped while slots move')
     catalog.deleteKeys(ctx, doomed)
   }
@@ -125,27 +127,33 @@ export class Changes {
     )
   }
 
-  /** The index goes last, so that after a failure the same command deletes what is left. */
   private dropWithDocuments(ctx: ServerContext, args: Args): void {
-    const { map, peers, search } = this.around
-    const { myself } = map.topology
+    const { map, search } = this.around
     const purge = {
       index: search.indexes.get(args.text(1), 'Unknown Index name').name,
       keys: keyRulesOf(ctx, args),
     }
+    if (map.owners().has(map.topology.myself)) this.purge(ctx, purge)
+    replyAfter(ctx, done => this.finishDrop(purge, done))
+  }
+
+  /**
+   * Purges the other shards, and then drops the index. That goes last, so that after a failure the same
+   * command deletes what is left.
+   */
+  finishDrop(purge: Purge, done: Done): void {
+    const { map, peers } = this.around
     const left = new Set(map.owners().keys())
-    if (left.delete(myself)) this.purge(ctx, purge)
-    replyAfter(ctx, done => {
-      let failure: string | null = null
-      const end = (): void => (failure === null ? this.drop(purge.index, done) : done(failure))
-      if (left.size === 0) end()
-      for (const node of [...left]) {
-        peers.ask(node, 'PURGE', purge, answer => {
-          if ('error' in answer) failure ??= this.notPurged(node, answer.error)
-          if (left.delete(node) && left.size === 0) end()
-        })
-      }
-    })
+    left.delete(map.topology.myself)
+    let failure: string | null = null
+    const end = (): void => (failure === null ? this.drop(purge.index, done) : done(failure))
+    if (left.size === 0) end()
+    for (const node of [...left]) {
+      peers.ask(node, 'PURGE', purge, answer => {
+        if ('error' in answer) failure ??= this.notPurged(node, answer.error)
+        if (left.delete(node) && left.size === 0) end()
+      })
+    }
   }
 
   private notPurged(node: ClusterNode, error: string): string {
@@ -157,7 +165,8 @@ export class Changes {
 
   private drop(index: string, done: Done): void {
     const { antiEntropy, local, register, search } = this.around
-    if (local.server.keyspace.state.isReplica) return this.forward(['FT.DROPINDEX', index], done)
+    if (local.server.keyspace.state.isReplica)
+      return this.forward(['FT.DROPINDEX', index, '_FORCEKEEPDOCS'], done)
     if (!local.server.authority.may('append'))
       return done('TRYAGAIN The documents are deleted, but writes are paused: the index stays')
     const { catalog } = search

@@ -26,7 +26,7 @@ import type { Protocol } from '../../peers/peers.ts'
 import type { Row } from '../aggregate/value.ts'
 import { SEARCH_KINDS } from '../stored.ts'
 
-export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'FLUSHED' | 'CHANGE' | 'OFFSET'
+export type Verb = 'ASK' | 'MORE' | 'VERSIONS' | 'MERGE' | 'PURGE' | 'IDLE' | 'FLUSHED' | 'CHANGE' | 'OFFSET'
 
 /** The key patterns of each of the caller's selectors, as ACL rules; null for all keys. */
 const keyRules = orNull(texts)
@@ -105,6 +105,8 @@ const verbs: Protocol<Verb>['verbs'] = {
   /** The answer has the later changes that overrule some of them. */
   MERGE: { request: changes, answer: changes },
   PURGE: { request: purge, answer: flag },
+  /** For how many ms the temporary index of this name has been idle. */
+  IDLE: { request: text, answer: count },
   FLUSHED: { request: flag, answer: flag },
   /** A replica passes on a command, and then asks for the offset of the log. */
   CHANGE: { request: words, answer: anyOf(flag, count) },

@@ -15,6 +15,7 @@ import { SearchError } from '../error.ts'
 import { textsOf } from '../words.ts'
 import { Changes } from './changes.ts'
 import { SlotMap } from './coverage.ts'
+import { Expiry } from './expiry.ts'
 import type { Flushes } from './flushes.ts'
 import { Gathering } from './gathering.ts'
 import { keyRulesOf } from './key-rules.ts'
@@ -41,6 +42,7 @@ export class Shards {
   readonly antiEntropy: AntiEntropy<Change>
   readonly parts: Parts
   readonly changes: Changes
+  private readonly expiry: Expiry
   private readonly flushes: Flushes
   private cleanedAt = Number.NEGATIVE_INFINITY
 
@@ -71,6 +73,7 @@ export class Shards {
     })
     this.parts = new Parts(local.server, search, this.map, this.register)
     this.changes = new Changes(this)
+    this.expiry = new Expiry(this, this.changes)
   }
 
   /** Release 0.3.0 refuses a batch that has words. It gets them in the first round after its upgrade. */
@@ -93,6 +96,7 @@ export class Shards {
       register.forgetOldDrops()
     }
     antiEntropy.cron()
+    this.expiry.cron()
   }
 
   /** A client's request that reads an index. `name` is the command's standard name; `plain` asks only us. */
@@ -146,6 +150,8 @@ export class Shards {
       case 'PURGE':
         this.changes.purge(ctx, body as Purge)
         return reply.ok()
+      case 'IDLE':
+        return reply.bulkText(encode(this.expiry.idleMsOf(body as string)))
       case 'FLUSHED':
         return reply.bulkText(encode(this.flushes.isFlushed))
       case 'CHANGE':

@@ -78,6 +78,8 @@ export class Index {
   /** Its memory may be gone. */
   isDropped = false
   uses = 0
+  /** The time since a command has used it or written one of its keys, as `temporary.ts` counts it. */
+  idleMs = 0
   /** Those that its queries have had. */
   readonly dialects: Set<number> = new Set()
   /** Attempts to index a document that had an unfit value, and the last of them. */

@@ -66,6 +66,18 @@ export interface VectorField {
   readonly efRuntime: number
 }
 
+/** Of TEMPORARY. */
+export interface Lifetime {
+  /** For how long the index may be idle. */
+  readonly ms: number
+  /**
+   * Whether that counts from its creation, or only once a primary has run a query on it. The former needs
+   * `IDLE_FROM CREATE`, which a client's FT.CREATE gets. So no upgrade, load or import deletes by itself the
+   * documents of an index from Redis, which releases up to 0.6.0 kept unused.
+   */
+  readonly isFromCreation: boolean
+}
+
 export interface Definition {
   readonly on: 'HASH' | 'JSON'
   /** At least one, which may be empty. */
@@ -81,6 +93,7 @@ export interface Definition {
   readonly stopWords: ReadonlySet<string>
   readonly hasOwnStopWords: boolean
   readonly skipsInitialScan: boolean
+  readonly lifetime: Lifetime | null
   /** Options with which Redis saves memory, and which change nothing here. */
   readonly hints: readonly string[]
   readonly fields: readonly Field[]

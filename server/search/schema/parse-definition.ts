@@ -1,5 +1,5 @@
 /** Reads the arguments of FT.CREATE and FT.ALTER. */
-import { notBuilt, SearchError } from '../error.ts'
+import { SearchError } from '../error.ts'
 import type { Parts } from '../stored.ts'
 import { readLanguage, STOP_WORDS } from '../text/language.ts'
 import { folded } from '../text/unicode.ts'
@@ -38,6 +38,15 @@ export function parseDefinition([created = [], ...added]: Parts): Definition {
   return { ...options, hints, fields: all, fieldsByName: fields }
 }
 
+/** The words to store for a client's FT.CREATE. The first IDLE_FROM holds, so its own goes before ours. */
+export function asCreated(words: readonly string[]): readonly string[] {
+  const reader = new Words(words)
+  if (readOptions(reader).lifetime === null) return words
+  let schema = words.length - 1
+  for (; !reader.done; schema--) reader.text()
+  return words.toSpliced(schema, 0, 'IDLE_FROM', 'CREATE')
+}
+
 /** Everything up to SCHEMA. */
 function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> {
   let on: Definition['on'] = 'HASH'
@@ -48,6 +57,9 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
   const paths = new Map<string, string>()
   let stopWords: Set<string> | null = null
   let skipsInitialScan = false
+  // As in Redis, -1 means for ever.
+  let idleSeconds = -1
+  const idleFrom: string[] = []
   const hints = new Set<string>()
   while (!words.take('SCHEMA')) {
     if (words.done) throw new SearchError('No schema found')
@@ -62,7 +74,8 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
     else if (words.take('INDEXALL')) skipIndexAll(words)
     else if (HINTS.includes(words.peek())) hints.add(words.keyword())
     else if (OBSOLETE.includes(words.peek())) words.keyword()
-    else if (words.take('TEMPORARY')) throw notBuilt('The option TEMPORARY of an index')
+    else if (words.take('TEMPORARY')) idleSeconds = words.count(-1)
+    else if (words.take('IDLE_FROM')) idleFrom.push(words.oneOf(['CREATE', 'QUERY']))
     else throw words.unknown()
   }
   if (prefixes.length > PREFIXES_MAX) throw new SearchError(`An index is limited to ${PREFIXES_MAX} prefixes`)
@@ -83,6 +96,7 @@ function readOptions(words: Words): Omit<Definition, 'fields' | 'fieldsByName'> 
     stopWords: stopWords ?? STOP_WORDS,
     hasOwnStopWords: stopWords !== null,
     skipsInitialScan,
+    lifetime: idleSeconds < 0 ? null : { ms: 1000 * idleSeconds, isFromCreation: idleFrom[0] === 'CREATE' },
     hints: HINTS.filter(hint => hints.has(hint)),
   }
 }

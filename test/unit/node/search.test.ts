@@ -142,7 +142,7 @@ test('a replica follows the commands of a Redis primary, and keeps a definition 
   const definitions = [
     'FT._CREATEIFNX i SCHEMA t TAG',
     '_FT._ALTERIFNX i SCHEMA ADD n NUMERIC',
-    '_FT._CREATEIFNX odd TEMPORARY 10 SCHEMA t TAG',
+    '_FT._CREATEIFNX odd LANGUAGE hindi SCHEMA t TAG',
     'FT._ALIASADDIFNX old odd',
     '_FT.ALIASUPDATE now i',
     'FT._ALIASDELIFX old',
@@ -150,7 +150,7 @@ test('a replica follows the commands of a Redis primary, and keeps a definition 
   ]
   group.world.run(500)
   group.logAsRedis(...definitions, ...definitions)
-  const unusable = '-ERR The index cannot be used: The option TEMPORARY of an index is not supported'
+  const unusable = expect.stringMatching(/^-ERR The index cannot be used: .*hindi/)
   const state = () => [
     group.found(b, '@n:[1]', 'now'),
     group.found(b, '*', 'odd'),

@@ -20,7 +20,7 @@ test.each([
   ['k SCHEMA t TAG u AS t TEXT', 'Duplicate field in schema - t'],
   ['k SCHEMA t TAG SEPARATOR ab', 'Bad arguments for SEPARATOR: a separator is a single byte'],
   ['k ON JSON SCHEMA $[ TAG', 'Invalid JSONPath `$[`'],
-  ['k TEMPORARY 10 SCHEMA t TAG', 'ERR The option TEMPORARY of an index is not supported'],
+  ['k TEMPORARY -2 SCHEMA t TAG', 'Bad arguments for TEMPORARY: Value is outside acceptable bounds'],
   ['k SCHEMA s GEOSHAPE', 'ERR The field type GEOSHAPE is not supported'],
   ['k SCHEMA v VECTOR SVS-VAMANA 2 M 8', 'Unknown argument `M`'],
   [
