@@ -13,6 +13,8 @@ const INDEX_OPTIONS = {
   payload_field: 'PAYLOAD_FIELD',
 }
 const FIELD_OPTIONS = { weight: 'WEIGHT', separator: 'SEPARATOR' }
+/** Its value stands without a keyword. */
+const SHAPE_OPTIONS = { coord_system: '' }
 const VECTOR_OPTIONS = {
   data_type: 'TYPE',
   dim: 'DIM',
@@ -55,7 +57,7 @@ function wordsOfField(attribute: Value[]): string[] {
   const options =
     field.type === 'VECTOR'
       ? counted(String(field.algorithm ?? field.name), optionsIn(field, VECTOR_OPTIONS))
-      : optionsIn(field, FIELD_OPTIONS)
+      : [...optionsIn(field, SHAPE_OPTIONS).slice(1), ...optionsIn(field, FIELD_OPTIONS)]
   const flags = FLAGS.filter(flag => field[lowerCase(flag)] === '1')
   return [String(field.identifier), 'AS', String(field.attribute), String(field.type), ...options, ...flags]
 }

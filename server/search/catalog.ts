@@ -94,7 +94,7 @@ export class Catalog {
     throw new SearchError('NOPERM No permissions to access a key')
   }
 
-  /** Returns how many there were. Without `ctx` no command runs: the server deletes them of its own accord. */
+  /** Returns how many there were. Without `ctx` the server deletes them of its own accord. */
   deleteKeys(ctx: ServerContext | null, keys: readonly string[]): number {
     const { keyspace, settings } = this.server
     const { events } = keyspace.state

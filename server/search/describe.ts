@@ -121,10 +121,12 @@ function describeKeys(definition: Definition): Description {
   })
 }
 
-function describeField({ path, name, type, flags, weight, separator, vector }: Field): Described {
+function describeField(field: Field): Described {
+  const { path, name, type, flags, weight, separator, isSpherical, vector } = field
   const described = pairs({ identifier: path, attribute: name, type })
   if (type === 'TEXT') described.set('WEIGHT', { double: weight })
   if (type === 'TAG') described.set('SEPARATOR', separator)
+  if (type === 'GEOSHAPE') described.set('coord_system', isSpherical ? 'SPHERICAL' : 'FLAT')
   if (vector !== null) {
     described.set('algorithm', vector.algorithm).set('data_type', vector.elementType)
     described.set('dim', vector.dimensions).set('distance_metric', vector.metric)

@@ -11,6 +11,7 @@ import type { Lexicon } from './lexicon.ts'
 import type { AndNode, Node, Query, TagPattern, VectorQuery, WordNode } from './query/tree.ts'
 import { parseSearch } from './request.ts'
 import type { Field } from './schema/definition.ts'
+import { RELATIONS } from './shapes/relations.ts'
 import type { Pattern } from './text/patterns.ts'
 
 /** A line, or lines around indented others. */
@@ -139,6 +140,8 @@ class Explainer {
         const centre = `${fixed(node.longitude)},${fixed(node.latitude)}`
         return `GEO ${node.field.name}:{${centre} --> ${fixed(node.radius)} ${node.unit}}${after}`
       }
+      case 'shape':
+        return `GEOSHAPE{${RELATIONS.indexOf(node.relation) + 1} ${node.text}}${after}`
       case 'within': {
         const text = `Vectors that are within ${short(node.radius)} distance radius from ${this.vector(node)}`
         return `VECTOR {${text}}${after}`

@@ -31,7 +31,7 @@ export class Temporaries {
     this.indexes = indexes
   }
 
-  /** Called at each tick while there is such an index. In a cluster, `cluster/expiry.ts` acts on the times. */
+  /** Called at each tick while there is such an index. In a cluster, `cluster/expiry.ts` deletes. */
   cron(): void {
     const { server } = this.engine
     const { steadyNow, importing } = server.keyspace.state

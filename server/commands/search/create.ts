@@ -12,7 +12,7 @@ export const ftCreate = searchCommand({
     '[FILTER filter] ["LANGUAGE_FIELD" language-field] ["PAYLOAD_FIELD" payload-field] ' +
     '["SCORE_FIELD" score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
     '[TEMPORARY seconds:integer] ' +
-    'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
+    'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|GEOSHAPE|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],
   run({ db, reply }, args, { catalog }) {
     if (db.index !== 0) throw new SearchError('Cannot create index on db != 0')

@@ -1,4 +1,4 @@
-/** Where a series ends, which is what `$` means in TS.READ: now, and when a proxy's client sent the request. */
+/** Where a series ends, which `$` means in TS.READ: now, and when a proxy's client sent the request. */
 import type { Database } from '../../keyspace/database.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 import type { Series } from '../../values/time-series/series.ts'

@@ -4,7 +4,10 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { LATITUDE_MAX, LONGITUDE_MAX, scoreOf } from '../../values/geo/position.ts'
 import type { Path } from '../../values/json/path.ts'
 import type { JsonText, Kind } from '../../values/json/text.ts'
+import { SearchError } from '../error.ts'
 import type { Field, FieldType } from '../schema/definition.ts'
+import { parseShape } from '../shapes/parse-shape.ts'
+import { numbersOfShape } from '../shapes/stored-shape.ts'
 import { Pace } from '../steps.ts'
 import { numberOf } from '../words.ts'
 import { type Excerpt, INDEXED_BYTES_MAX, tooLarge } from './excerpt.ts'
@@ -27,6 +30,7 @@ const KINDS: Readonly<Record<FieldType, readonly Kind[]>> = {
   TAG: ['string', 'boolean'],
   NUMERIC: ['number'],
   GEO: ['string'],
+  GEOSHAPE: ['string'],
   VECTOR: ['array'],
 }
 
@@ -61,6 +65,7 @@ export function* contentOf(excerpt: Excerpt, store: Store): Generator<undefined,
       if (pace.isDue(VALUE_WORK + (text?.length ?? 0) / BYTES_PER_UNIT)) yield
       if (text === null) continue
       if (value.is === 'texts') value.texts.push(text)
+      else if (value.is === 'numbers' && field.type === 'GEOSHAPE') addShape(value.numbers, text, field)
       else if (value.is === 'numbers') value.numbers.push(numberIn(text, field))
       else {
         if (value.vectors.push(vectorIn(text, field, store)) > VECTORS_MAX)
@@ -88,6 +93,7 @@ function* textsIn(json: JsonText, field: Field, store: Store): Generator<string 
     isSole &&
     json.kind(first) === 'array' &&
     (field.vector === null || (json.kind(first + 1) === 'array' && mayBranch(field.jsonPath!)))
+  if (field.type === 'GEOSHAPE' && (isList || !isSole)) throw unfit.shapes(field)
   if (isList) store.fieldsWithArrays.add(field.number)
   for (let at = isList ? json.first(first) : first; at >= 0; at = json.after(json.end(at))) {
     const kind = json.kind(at)
@@ -111,6 +117,14 @@ function vectorIn(text: string, field: Field, store: Store): Uint8Array {
   if (vector === null) throw unfit.array(field, elements)
   if (!store.vectorsOf(field).accepts(vector)) throw unfit.blob(field, vector.length)
   return vector
+}
+
+function addShape(numbers: number[], text: string, field: Field): void {
+  try {
+    for (const number of numbersOfShape(parseShape(text, field.isSpherical))) numbers.push(number)
+  } catch (error) {
+    throw error instanceof SearchError ? unfit.shape(field, error.message) : error
+  }
 }
 
 function numberIn(text: string, field: Field): number {

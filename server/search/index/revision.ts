@@ -6,6 +6,7 @@
  * keeps them alive; then its entry is replaced at once; and only then does it leave its old terms.
  */
 import type { Definition, Field } from '../schema/definition.ts'
+import { boxIn } from '../shapes/stored-shape.ts'
 import { Pace } from '../steps.ts'
 import { Entry, GAP, HIDDEN, numberAt, type Section, sectionOfNumbers } from '../storage/entry.ts'
 import { NO_TERM, SOUNDS, stemSpace, tagSpace, UNSTEMMED, WORDS } from '../storage/terms.ts'
@@ -175,9 +176,18 @@ export class Revision {
     }
   }
 
+  private changeBox(field: Field, old: Section = null, fresh: Section = null): void {
+    const boxes = this.store.boxesOf(field)
+    if (old?.length) boxes.remove(boxIn(old, 0, old.length), this.id)
+    if (fresh?.length) boxes.add(boxIn(fresh, 0, fresh.length), this.id)
+    this.pace.spend(TERM_WORK)
+  }
+
   private *changeRows(sections: readonly Section[], now: Census | null): Work {
     const { before, id, pace, store } = this
-    for (const { number, type } of this.definition.fields) {
+    for (const field of this.definition.fields) {
+      const { number, type } = field
+      if (type === 'GEOSHAPE') this.changeBox(field, this.old[number], sections[number])
       if (type !== 'NUMERIC' && type !== 'GEO') continue
       const [old, fresh] = [this.old[number] ?? [], sections[number] ?? []]
       if (areEqual(old, fresh)) continue

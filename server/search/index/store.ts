@@ -6,6 +6,7 @@ import { Blocks } from '../../values/paged/blocks.ts'
 import { levelFor } from '../../values/vectors/graph.ts'
 import { VectorIndex } from '../../values/vectors/vector-index.ts'
 import type { Definition, Field } from '../schema/definition.ts'
+import { BoxRows } from '../shapes/box-rows.ts'
 import { Entry } from '../storage/entry.ts'
 import { NamedBlocks } from '../storage/named-blocks.ts'
 import { NumberRows } from '../storage/number-rows.ts'
@@ -43,6 +44,7 @@ export class Store {
   readonly linguist: Linguist
   readonly blocks: Readonly<Record<'documents' | 'terms' | 'leaves' | 'vectors', Blocks>>
   private readonly numbers: NumberRows[] = []
+  private readonly boxes: BoxRows[] = []
   private readonly vectors: VectorIndex[] = []
   /** For any use that does not pause. */
   readonly entry: Entry
@@ -80,6 +82,11 @@ export class Store {
   /** Of a NUMERIC or GEO field. */
   numbersOf(field: number): NumberRows {
     return (this.numbers[field] ??= new NumberRows(this.blocks.leaves))
+  }
+
+  /** Of a GEOSHAPE field. */
+  boxesOf({ number, isSpherical }: Field): BoxRows {
+    return (this.boxes[number] ??= new BoxRows(this.blocks.leaves, isSpherical))
   }
 
   vectorsOf({ number, vector }: Field): VectorIndex {

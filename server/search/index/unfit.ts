@@ -44,6 +44,12 @@ export const unfit = {
     const both = `${longitude.toFixed(6)}, ${latitude.toFixed(6)}`
     return error(field, 'GEO_COORDINATES_INVALID', `Invalid geo coordinates: ${both}`)
   },
+  shape(field: Field, why: string): UnfitValue {
+    return error(field, 'VALUE_BAD', `Error indexing geoshape: ${why.replace(/^ERR /, '')}`)
+  },
+  shapes(field: Field): UnfitValue {
+    return error(field, 'JSON_TYPE_INVALID', 'Invalid JSON type: Array type cannot represent GEOMETRY field')
+  },
   blob(field: Field, bytes: number): UnfitValue {
     const expected = vectorBytes(field.vector!.elementType, field.vector!.dimensions)
     const why = `Could not add vector with blob size ${bytes} (expected size ${expected})`

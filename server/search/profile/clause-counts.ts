@@ -17,6 +17,7 @@ const TYPES: Readonly<Record<Exclude<Node['is'], 'weighted'>, string>> = {
   tag: 'TAG',
   range: 'NUMERIC',
   circle: 'GEO',
+  shape: 'GEO-SHAPE',
   missing: 'MISSING',
   keys: 'ID-LIST',
   within: 'VECTOR',

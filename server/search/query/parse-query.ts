@@ -27,6 +27,7 @@ import { type OptionFilter, type QueryOptions, slopOf } from './options.ts'
 import { type Bracketed, comparedWith, readBracketed, readTags, readWordPattern } from './parse-values.ts'
 import { VectorParser } from './parse-vectors.ts'
 import { Scanner } from './scanner.ts'
+import { ShapeParser } from './shape-clause.ts'
 import { ALL, allOf, NONE, type Node, type Query, type TagPattern } from './tree.ts'
 
 const QUERY_BYTES_MAX = 2 ** 20
@@ -55,6 +56,7 @@ export function parseQuery(text: string, definition: Definition, options: QueryO
 class Parser {
   private readonly scanner: Scanner
   private readonly vectors: VectorParser
+  private readonly shapes = new ShapeParser()
   private readonly groups: Groups
   private readonly definition: Definition
   private readonly options: QueryOptions
@@ -89,7 +91,7 @@ class Parser {
     const parts = [root ?? (hasNearest ? ALL : NONE)]
     for (const filter of options.filters) parts.push(this.filter(filter))
     if (options.inKeys !== null) parts.push({ is: 'keys', keys: options.inKeys })
-    const bytes = TREE_BYTES * scanner.text.length + scanner.substituted
+    const bytes = TREE_BYTES * scanner.text.length + scanner.substituted + this.shapes.bytes
     return {
       root: allOf(parts),
       nearest,
@@ -283,6 +285,8 @@ class Parser {
     if (scanner.take('[')) {
       if (!scanner.isFirstDialect && scanner.match(VECTOR_RANGE) !== null)
         return this.vectors.within(first('VECTOR')!)
+      const shape = this.shapes.read(scanner, () => first('GEOSHAPE')!)
+      if (shape !== null) return shape
       const bracketed = readBracketed(scanner)
       scanner.expect(']')
       return bounded(bracketed, first)

@@ -18,6 +18,7 @@ import { type Explanation, explanationOf } from './explanation.ts'
 import { WORDS_PER_UNIT } from './occurrences.ts'
 import { intersection, negation, optional, union } from './operators.ts'
 import { Scoring } from './scoring.ts'
+import { shapeClause } from './shape-clause.ts'
 import type { CircleNode, Node, Query, VectorQuery, WithinNode, WordNode } from './tree.ts'
 
 /** In units of `Pace`. */
@@ -172,6 +173,8 @@ export class Plan {
         return this.numbers(node.field, [node.interval], n => isInside(n, node.interval))
       case 'circle':
         return this.circle(node)
+      case 'shape':
+        return shapeClause(node, this.store, this.pace)
       case 'missing':
         return new Filter(EVERY_DOCUMENT, entry => !entry.has(node.field.number))
       case 'keys':

@@ -1,5 +1,7 @@
 /** A parsed query. Its fields exist and have the right types, and its parameters have been put in. */
 import type { Field } from '../schema/definition.ts'
+import type { Box } from '../shapes/box.ts'
+import type { Relation, Shape } from '../shapes/relations.ts'
 import type { Interval } from '../storage/number-rows.ts'
 import type { Pattern } from '../text/patterns.ts'
 import type { Clause } from './clause.ts'
@@ -41,6 +43,17 @@ export interface CircleNode {
   readonly unit: string
 }
 
+export interface ShapeNode {
+  readonly is: 'shape'
+  readonly field: Field
+  /** Of a document's shape to this one. */
+  readonly relation: Relation
+  readonly shape: Shape
+  readonly box: Box
+  /** As the query has it. */
+  readonly text: string
+}
+
 export interface VectorQuery {
   readonly field: Field
   /** Its bytes. */
@@ -59,6 +72,7 @@ export type Node =
   | WordNode
   | AndNode
   | CircleNode
+  | ShapeNode
   | WithinNode
   | { readonly is: 'or'; readonly parts: readonly Node[] }
   | { readonly is: 'not' | 'optional'; readonly part: Node }

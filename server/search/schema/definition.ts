@@ -3,7 +3,7 @@
 import type { Path } from '../../values/json/path.ts'
 import type { Condition } from './condition.ts'
 
-export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR'] as const
+export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'GEOSHAPE', 'VECTOR'] as const
 export type FieldType = (typeof FIELD_TYPES)[number]
 
 /** A field of a hash, or a path in a JSON document. */
@@ -45,6 +45,8 @@ export interface Field extends Place {
   readonly isPhonetic: boolean
   /** Of TAG; '' if a value is one tag. */
   readonly separator: string
+  /** Of GEOSHAPE: whether its coordinates are longitudes and latitudes. */
+  readonly isSpherical: boolean
   readonly vector: VectorField | null
 }
 
@@ -67,7 +69,7 @@ export interface VectorField {
 }
 
 /** Of TEMPORARY. */
-export interface Lifetime {
+interface Lifetime {
   /** For how long the index may be idle. */
   readonly ms: number
   /**

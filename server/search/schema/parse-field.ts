@@ -1,7 +1,7 @@
 /** Reads one field of a schema. Its options may come in any order. */
 import { JsonError } from '../../values/json/limits.ts'
 import { parsePath } from '../../values/json/path.ts'
-import { notBuilt, quoted, SearchError } from '../error.ts'
+import { quoted, SearchError } from '../error.ts'
 import { Words } from '../words.ts'
 import {
   type Definition,
@@ -21,6 +21,7 @@ const FLAGS: Readonly<Record<FieldType, readonly string[]>> = {
   TAG: [...COMMON, 'CASESENSITIVE', 'WITHSUFFIXTRIE', 'INDEXEMPTY'],
   NUMERIC: COMMON,
   GEO: COMMON,
+  GEOSHAPE: COMMON,
   VECTOR: ['INDEXMISSING'],
 }
 const COMPRESSIONS = ['LVQ4', 'LVQ8', 'LVQ4X4', 'LVQ4X8', 'LEANVEC4X8', 'LEANVEC8X8']
@@ -42,10 +43,10 @@ export function readField(words: Words, on: Definition['on'], number: number): F
   const place = placeOf(words.text(), on)
   const name = words.take('AS') ? words.text() : place.path
   if (words.done) throw new SearchError(`Field ${quoted(name)} does not have a type`)
-  if (words.peek() === 'GEOSHAPE') throw notBuilt('The field type GEOSHAPE')
   if (!isType(words.peek())) throw new SearchError(`Invalid field type for field ${quoted(name)}`)
   const type = words.keyword() as FieldType
   const vector = type === 'VECTOR' ? readVector(words) : null
+  const isSpherical = type === 'GEOSHAPE' && (words.take('SPHERICAL') || !words.take('FLAT'))
   const flags = new Set<FieldFlag>()
   const options = { weight: 1, isPhonetic: false, separator: on === 'HASH' ? ',' : '' }
   // The next field may be called `weight`.
@@ -65,7 +66,7 @@ export function readField(words: Words, on: Definition['on'], number: number): F
   }
   const keepsCase = type === 'NUMERIC' || on === 'JSON' || flags.has('CASESENSITIVE')
   if (keepsCase && flags.has('SORTABLE')) flags.add('UNF')
-  return { ...place, ...options, number, name, type, flags, vector }
+  return { ...place, ...options, number, name, type, flags, isSpherical, vector }
 }
 
 function isType(word: string): boolean {

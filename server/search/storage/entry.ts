@@ -7,6 +7,7 @@
  *
  *   section  TEXT: its terms in order, with GAP between two values. TAG: its terms.
  *            NUMERIC, GEO: doubles, for GEO the score of each position. VECTOR: nothing.
+ *            GEOSHAPE: doubles, as in `shapes/stored-shape.ts`.
  */
 import type { NamedBlocks } from './named-blocks.ts'
 

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib'
 import { beforeAll, expect, test } from 'vitest'
 import { hasOracles, oracles } from '../../support/oracles.ts'
 import { type ServerProcess, startServer } from '../../support/servers.ts'
-import { productsIndex, rdbWithIndexes, SHAPES_INDEX } from '../../unit/rdb/redis-indexes.ts'
+import { HINDI_INDEX, productsIndex, rdbWithIndexes } from '../../unit/rdb/redis-indexes.ts'
 import { ask, at, directory, holdfast, launch, mistake } from './tool.ts'
 
 const NO_DELAY = ['--repl-diskless-sync-delay', '0']
@@ -144,13 +144,13 @@ test('restore overwrites only when told how', async () => {
 })
 
 test('search indexes come back with the keys; one that cannot be built is named, also by check', async () => {
-  writeFileSync(path('redis.rdb'), rdbWithIndexes(26, productsIndex(26), SHAPES_INDEX))
+  writeFileSync(path('redis.rdb'), rdbWithIndexes(26, productsIndex(26), HINDI_INDEX))
   const [checked, first] = await Promise.all([
     holdfast('check', 'redis.rdb'),
     holdfast('restore', 'redis.rdb', at(ours), '--merge'),
   ])
-  expect(checked.out).toContain('Holdfast cannot build the index shapes: The field type GEOSHAPE is not')
-  expect(first.err).toContain('refused FT.CREATE for the index shapes: ERR The field type GEOSHAPE is not')
+  expect(checked.out).toContain('Holdfast cannot build the index hindi: ')
+  expect(first.err).toContain('refused FT.CREATE for the index hindi: ')
   await ask(ours, 'FT.ALTER products SCHEMA ADD n\xe9w TAG', 'HSET p:1 n\xe9w x', 'FT.DICTADD d w')
   const [live] = await Promise.all([holdfast('check', at(ours)), holdfast('backup', 'indexed.rdb', at(ours))])
   expect(live.out).not.toContain('index')

@@ -6,7 +6,13 @@ import { request, requests } from '../../simulation/world/client.ts'
 import { Life } from '../../simulation/world/life.ts'
 import { parsed } from '../commands/search/search-room.ts'
 import { read } from '../rdb/recorder.ts'
-import { productsIndex, rdbWithIndexes, rdbWithModule, SHAPES_INDEX } from '../rdb/redis-indexes.ts'
+import {
+  HINDI_INDEX,
+  productsIndex,
+  rdbWithIndexes,
+  rdbWithModule,
+  SHAPES_INDEX,
+} from '../rdb/redis-indexes.ts'
 import { NodeGroup } from './group.ts'
 
 function contentsOf(bytes: Buffer) {
@@ -45,7 +51,7 @@ test('a version or layout that is not known is skipped with a warning', () => {
   }
 })
 
-const payload = rdbWithIndexes(26, productsIndex(26), SHAPES_INDEX).latin1Slice()
+const payload = rdbWithIndexes(26, productsIndex(26), SHAPES_INDEX, HINDI_INDEX).latin1Slice()
 const FOUND = '*2\r\n:1\r\n$3\r\np:1'
 
 test('a load defines them, names what cannot be built, and the next save keeps them', () => {
@@ -53,14 +59,16 @@ test('a load defines them, names what cannot be built, and the next save keeps t
   const { a } = group
   a.disk.install('/dump.rdb', payload)
   group.restart(a)
-  expect(a.log).toContain(
-    "The index 'shapes' is kept, but cannot be used: The field type GEOSHAPE is not supported",
-  )
+  expect(a.log.join()).toMatch(/The index 'hindi' is kept, but cannot be used: .*hindi/)
+  group.ask(a, 'HSET', 'p:1', 'area', 'POINT(179.5 0)')
   group.ask(a, 'HSET', 'p:1', 'name', 'Tee')
   group.ask(a, 'SAVE')
   group.restart(a)
-  for (const server of [a, group.replica('b')])
+  const within = ['@area:[WITHIN $p]', 'PARAMS', '2', 'p', 'POLYGON((179 -1, -179 0, 179 1))', 'DIALECT', '2']
+  for (const server of [a, group.replica('b')]) {
     expect(group.ask(server, 'FT.SEARCH', 'shop', '@title:tee', 'NOCONTENT')).toBe(FOUND)
+    expect(group.ask(server, 'FT.SEARCH', 'shapes', ...within, 'NOCONTENT')).toBe(FOUND)
+  }
 })
 
 test('so does a full sync from Redis, whose stream goes on with its commands', () => {

@@ -45,6 +45,9 @@ export const SHAPES_INDEX: Item[] = [
   ...['HASH\0', 1, '\0', 0, 0, 0, 0, { double: 1 }, 0, 0, 0, 0],
 ]
 
+/** Its language has no stemmer here. */
+export const HINDI_INDEX: Item[] = SHAPES_INDEX.with(0, 'hindi\0').with(-4, 11)
+
 export function rdbWithIndexes(version: number, ...indexes: Item[][]): Buffer {
   return rdbWithModule('ft_index0', version, [1, indexes.length, ...indexes.flat()])
 }

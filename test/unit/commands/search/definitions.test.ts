@@ -21,7 +21,7 @@ test.each([
   ['k SCHEMA t TAG SEPARATOR ab', 'Bad arguments for SEPARATOR: a separator is a single byte'],
   ['k ON JSON SCHEMA $[ TAG', 'Invalid JSONPath `$[`'],
   ['k TEMPORARY -2 SCHEMA t TAG', 'Bad arguments for TEMPORARY: Value is outside acceptable bounds'],
-  ['k SCHEMA s GEOSHAPE', 'ERR The field type GEOSHAPE is not supported'],
+  ['k SCHEMA s GEOSHAPE ROUND', 'Field `ROUND` does not have a type'],
   ['k SCHEMA v VECTOR SVS-VAMANA 2 M 8', 'Unknown argument `M`'],
   [
     'k SCHEMA v VECTOR FLAT 2 DIM 2',
