@@ -69,10 +69,19 @@ export function mergeInfo(
     .map(([title, fields]) => {
       const names = [...fields.keys()]
       if (title === '# Keyspace') names.sort((a, b) => Number(a.slice(2)) - Number(b.slice(2)))
-      const lines = names.map(name => `${name}:${mergedValue(name, fields)}\r\n`)
+      const lines = names.flatMap(name => valuesOf(name, fields).map(value => `${name}:${value}\r\n`))
       return `${title}\r\n${lines.join('')}`
     })
     .join('\r\n')
+}
+
+/** Each module has a line of the same name, in which clients look for search and time series. */
+function valuesOf(name: string, fields: ReadonlyMap<string, readonly string[]>): string[] {
+  if (name !== 'module') return [mergedValue(name, fields)]
+  return Array.from(
+    Map.groupBy(fields.get(name)!, value => value.split(',')[0]).values(),
+    ([first]) => first!,
+  )
 }
 
 function mergedValue(name: string, fields: ReadonlyMap<string, readonly string[]>): string {

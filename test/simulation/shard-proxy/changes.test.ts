@@ -140,6 +140,17 @@ test('a blocked read of a series follows its slot', () => {
   expect(writer.ask(`TS.NRANGE 2 ${A} ${B} - +`)).toMatch(/^-CROSSSLOT/)
 })
 
+test('INFO names each module once', () => {
+  const names = start()
+    .connect()
+    .ask('INFO modules')!
+    .match(/(?<=^module:name=)\w+/gm)
+  expect(names!.filter(name => name === 'search' || name === 'timeseries').sort()).toEqual([
+    'search',
+    'timeseries',
+  ])
+})
+
 test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', () => {
   const { all, connect, move, scene } = start()
   const client = connect()
