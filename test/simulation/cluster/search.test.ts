@@ -420,3 +420,17 @@ test('holdfast check --shards names just the searches that a node refuses in a t
   expect(requests.filter(each => isNamed(['a:1', 'EVAL source 0'], ['lua', each]))).toEqual(refused)
   expect(requests.filter(each => isNamed(['a:1', each]))).toEqual([])
 })
+
+test('shapes, and the cursors of FT.HYBRID, cover all shards', () => {
+  const shards = new Searched(1, 3).fill()
+  const node = shards.servers[1]!
+  shards.demand(node, 'FT.ALTER i SCHEMA ADD s GEOSHAPE FLAT')
+  for (const [n, key] of KEYS.entries()) shards.ask(shards.owner(key)!, `HSET ${key} s POINT(${n}\t1)`)
+  const within = '@s:[WITHIN\t$p] DIALECT 2 PARAMS 2 p POLYGON((0\t0,20\t0,20\t2,0\t2))'
+  expect(shards.say(node, `FT.SEARCH i ${within} LIMIT 0 0`)).toEqual([19])
+  const hybrid = `FT.HYBRID i SEARCH @g:{a} VSIM @v $q KNN 2 K 5 LOAD 1 @n WITHCURSOR PARAMS 2 q ${floats(81.25)}`
+  const { SEARCH, VSIM } = objectOf(shards.say(node, hybrid))
+  const rowsOf = (id: number) => shards.say(node, `FT.CURSOR READ i ${id}`)[0].slice(1)
+  expect(rowsOf(SEARCH)).toHaveLength(9)
+  expect(rowsOf(VSIM).map(([, n]) => n)).toEqual(['17', '16', '18', '15', '19'])
+})

@@ -1,5 +1,6 @@
 /* Fields of the type GEOSHAPE. */
 import { describe, expect, test } from 'vitest'
+import { wordsOfIndex } from '../../../../cli/import/described-index.ts'
 import { objectOf, SearchRoom } from './search-room.ts'
 
 const ring = (west: number, south: number, east: number, north: number): string =>
@@ -47,6 +48,7 @@ describe.each(['FLAT', 'SPHERICAL'])('%s', system => {
 
   test('it is described, and combines with other clauses', () => {
     expect(objectOf(room.info().attributes[0].slice(0, 8)).coord_system).toBe(system)
+    expect(wordsOfIndex(room.ask('FT.INFO i')).join(' ')).toContain(`GEOSHAPE ${system} INDEXMISSING`)
     expect(room.found('-@g:[INTERSECTS $s] -ismissing(@g)', 'PARAMS', '2', 's', box(1, 1, 9, 9))).toBe('cup')
     expect(room.ask('FT.EXPLAIN i', '@g:[WITHIN $s]', 'DIALECT', '2', 'PARAMS', '2', 's', 'POINT(1 2)')).toBe(
       'GEOSHAPE{2 POINT(1 2)}\n',
