@@ -1,10 +1,10 @@
 import { countedKeys } from '../../../shared/command/command.ts'
-import { JOINED_COMPLEXITY, JOINED_SYNTAX } from './query-syntax.ts'
+import { JOINED_COMPLEXITY, JOINED_SYNTAX, LATER_RELEASE } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsNrange = seriesCommand({
   name: 'TS.NRANGE',
-  since: '8.10.0',
+  since: LATER_RELEASE,
   arity: -5,
   summary: 'Gives several series side by side, with a row for each time, the earliest first.',
   complexity: JOINED_COMPLEXITY,

@@ -22,3 +22,6 @@ const COLUMNS_SYNTAX = QUERY_SYNTAX.replace('aggregators', 'aggregators...')
 export const JOINED_SYNTAX = `numkeys:integer key... from to ${COLUMNS_SYNTAX}`
 
 export const JOINED_COMPLEXITY = 'That of TS.RANGE for each of K keys, and O(K*N) for N rows.'
+
+/** The bundle would take a literal out of its definition, and the family's release would then hold. */
+export const LATER_RELEASE = '8.10.0'

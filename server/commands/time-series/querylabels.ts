@@ -1,9 +1,9 @@
-import { MATCHING_COMPLEXITY } from './query-syntax.ts'
+import { LATER_RELEASE, MATCHING_COMPLEXITY } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsQuerylabels = seriesCommand({
   name: 'TS.QUERYLABELS',
-  since: '8.10.0',
+  since: LATER_RELEASE,
   arity: -2,
   summary: 'Lists the names of labels, or the values of one, among the series that the user may read.',
   complexity: `${MATCHING_COMPLEXITY}.`,

@@ -1,10 +1,10 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { RANGE_COMPLEXITY } from './query-syntax.ts'
+import { LATER_RELEASE, RANGE_COMPLEXITY } from './query-syntax.ts'
 import { seriesCommand } from './series-command.ts'
 
 export const tsRead = seriesCommand({
   name: 'TS.READ',
-  since: '8.10.0',
+  since: LATER_RELEASE,
   arity: -3,
   summary: 'Gives the samples from a time on, and can wait until there are enough.',
   complexity: RANGE_COMPLEXITY,
