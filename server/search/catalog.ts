@@ -158,11 +158,6 @@ export class Catalog {
     return this.indexes.definitionOf(nameOrAlias)?.prefixes ?? ['']
   }
 
-  /** `words` follow the name in FT.CREATE. */
-  prefixesIn(words: string[]): readonly string[] {
-    return parseDefinition([words]).prefixes
-  }
-
   /** What Redis has accepted is stored even if we cannot build it: the keys that follow it matter more. */
   private define(name: string, parts: Parts): void {
     if (!isReplayed(this.server)) parseDefinition(parts)

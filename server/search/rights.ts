@@ -1,20 +1,23 @@
 /**
  * What a confined user may do with an index follows from the keys that its prefixes cover. The user may
  * query it if it may read some of them, create it if it may read all, and change it or its aliases if it may
- * also write all. A dictionary covers no keys, so its name is checked as if it were one.
+ * also write all. A temporary index deletes its documents, so to create one the user must write all too.
+ * A dictionary covers no keys, so its name is checked as if it were one.
  */
 import type { Selector } from '../../shared/acl/selector.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ServerContext } from '../engine/context.ts'
 import type { Catalog } from './catalog.ts'
 import { quoted, SearchError } from './error.ts'
+import { parseDefinition } from './schema/parse-definition.ts'
 import { textsOf } from './words.ts'
 
-type Need = 'query' | 'create' | 'change'
+type Need = 'query' | 'create' | 'create and expire' | 'change'
 
 const NEEDS: Readonly<Record<Need, string>> = {
   query: 'read some of the keys',
   create: 'read all keys',
+  'create and expire': 'read and write all keys',
   change: 'read and write all keys',
 }
 
@@ -43,8 +46,10 @@ export function checkRights(
     throw new SearchError('READONLY A user with key patterns can change indexes only at a primary')
   for (const at of indexArguments(name).filter(each => each < args.argc))
     checkIndex(selectors, args.text(at), catalog.prefixesOf(args.text(at)), changes ? 'change' : 'query')
-  if (name.includes('CREATE'))
-    checkIndex(selectors, args.text(1), catalog.prefixesIn(textsOf(args, 2)), 'create')
+  if (name.includes('CREATE')) {
+    const { prefixes, lifetime } = parseDefinition([textsOf(args, 2)])
+    checkIndex(selectors, args.text(1), prefixes, lifetime === null ? 'create' : 'create and expire')
+  }
   if (name.includes('DICT')) checkDictionary(selectors, args, 1, changes ? 'write' : 'read')
   if (name !== 'FT.SPELLCHECK') return
   for (let at = 5; at < args.argc; at++)

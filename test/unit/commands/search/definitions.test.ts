@@ -190,3 +190,14 @@ test('a user learns only of the keys that its patterns let it read', () => {
   ask('AUTH elsewhere any')
   expect([ask('SELECT 1'), ask('FT.SEARCH i *')]).toEqual(['OK', expect.stringMatching(/^-NOPERM To query/)])
 })
+
+test('a temporary index, which deletes its documents, takes the right to write them', () => {
+  const room = filled().load('ACL SETUSER u on nopass +@search %R~a:* ~b:*')
+  const client = room.connect()
+  const ask = (line: string) => parsed(room.raw(line.split(' '), client))
+  ask('AUTH u any')
+  for (const command of ['FT.CREATE', 'FT._CREATEIFNX'])
+    expect(ask(`${command} t PREFIX 1 a: TEMPORARY 1 SCHEMA t TAG`)).toMatch(/^-NOPERM .* read and write all/)
+  expect(ask('FT.CREATE lasting PREFIX 1 a: SCHEMA t TAG')).toBe('OK')
+  expect(ask('FT.CREATE own PREFIX 1 b: TEMPORARY 1 SCHEMA t TAG')).toBe('OK')
+})
