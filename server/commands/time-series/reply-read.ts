@@ -32,12 +32,13 @@ export function replyRead(ctx: NodeContext, args: Args): void {
   if (!(given >= 0)) throw new SeriesError('TSDB: invalid timestamp')
   const series = openSeries(ctx, args)
   const from = isRelative && series !== null ? resolve(ctx, args, series, least > 0) : given
-  result.clear()
-  if (series !== null) readRange(series, { ...UNFILTERED, from, count: most }, null, result)
   const deadline = ctx.engine.keyWaits.servedDeadline
   const isOver = deadline !== null && (series === null || deadline <= ctx.now)
-  if (isOver || result.length >= 2 * least) return replySections(ctx, [{ end: result.length }], 2)
-  result.clear()
+  if (isOver || (series?.countFrom(from, least) ?? 0) >= least) {
+    result.clear()
+    if (series !== null) readRange(series, { ...UNFILTERED, from, count: most }, null, result)
+    return replySections(ctx, [{ end: result.length }], 2)
+  }
   if (!ctx.mayWait()) throw new SeriesError(CANNOT_WAIT)
   // The time must stay the same while the client waits, also on the next primary.
   if (isRelative) ctx.client.link?.readsAfter(String(from))

@@ -203,6 +203,23 @@ export class Series {
     return { firstTime: moved.times[0]!, samples: samples - chunk.end.count + moved.count }
   }
 
+  /** The number of visible samples from a time on, or any number of at least `enough`. Decodes one chunk. */
+  countFrom(time: number, enough: number): number {
+    const { chunks } = this
+    const from = Math.max(time, this.horizon)
+    let count = 0
+    for (let index = chunks.length - 1; index >= 0 && count < enough; index--) {
+      const chunk = chunks.at(index)
+      if (chunk.end.time < from) break
+      if (chunk.firstTime < from) {
+        chunk.read(from, TIME_MAX, moved)
+        return count + moved.count
+      }
+      count += chunk.end.count
+    }
+    return count
+  }
+
   countSamples(more: number): void {
     this.head.set(field.samples, this.samples + more)
   }

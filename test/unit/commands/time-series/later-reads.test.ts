@@ -1,6 +1,7 @@
 // The reads that came with Redis 8.10: joined ranges, reads that wait, and lists of labels.
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { timeSeriesCommands } from '../../../../server/commands/time-series/index.ts'
+import { Chunk } from '../../../../server/values/time-series/chunk.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import { NodeGroup } from '../../node/group.ts'
 import { ServerRoom } from '../server-room.ts'
@@ -84,6 +85,18 @@ describe('TS.READ', () => {
     expect(heardAfter('TS.ADD a 40 1')).toEqual(['', '25 4 40 1', ''])
     expect(heardAfter('TS.MADD a 30 2')).toEqual(['30 2 40 1', '', ''])
     expect(heardAfter('TS.INCRBY new 3 TIMESTAMP 0')).toEqual(['', '', '0 3'])
+  })
+
+  it('does not decode all its samples again for each new one', () => {
+    const room = filled('TS.CREATE long CHUNK_SIZE 48')
+    for (let time = 0; time < 1000; time++) room.say(`TS.ADD long ${time} ${Math.sqrt(time)}`)
+    const reader = waiting(room, 'TS.READ long 101 BLOCK 0 901')
+    using reads = vi.spyOn(Chunk.prototype, 'read')
+    room.say('TS.ADD long 1000 1')
+    expect(reads.mock.calls.length).toBeLessThan(3)
+    expect(room.heard(reader)).toBe('')
+    room.say('TS.ADD long 1001 1')
+    expect(room.heard(reader)).toMatch(/^\*901\r/)
   })
 
   it('is woken by a rule', () => {
