@@ -119,7 +119,8 @@ function commandFor(change: Change): Words | null {
   const value = change.does === 'SET' ? change.value : null
   switch (kind) {
     case 'index': {
-      if (value === null) return ['FT.DROPINDEX', name]
+      // The log has the deletions by themselves. Without the option, a temporary index would make more.
+      if (value === null) return ['FT.DROPINDEX', name, '_FORCEKEEPDOCS']
       const parts = partsOf(value)
       const head = parts.length === 1 ? ['FT.CREATE', name] : ['FT.ALTER', name, 'SCHEMA', 'ADD']
       return [...head, ...parts.at(-1)!]

@@ -61,6 +61,11 @@ test('indexes, users and settings are there as commands, and the site rejoins wi
       expect(it.ask(each, line)).toBe(it.ask(it.west[0], line))
 })
 
+test('a drop of a temporary index that has kept its documents keeps them in a replay', () => {
+  const it = forked(['FT.CREATE i PREFIX 1 d: TEMPORARY 9000 SCHEMA t TAG'], ['FT.DROP i KEEPDOCS'])
+  expect(writesOn(it, it.east[1])).toContain(encoded(['FT.DROPINDEX i _FORCEKEEPDOCS']))
+})
+
 test('there is none if no write was lost', () => {
   const it = forked([], ['PUBLISH news 1'])
   it.insist(it.east[0], 'SITE REJOIN')
