@@ -110,5 +110,9 @@ export async function restoreIndexes(
 
 /** A temporary index must not expire with its documents before applications have come to the copy. */
 function awaitingQuery(words: readonly string[]): readonly string[] {
-  return words.some(word => /^TEMPORARY$/i.test(word)) ? ['IDLE_FROM', 'QUERY', ...words] : words
+  // Fields may have the name of the option, and prefixes that of the schema.
+  const schema = words.findLastIndex(word => /^SCHEMA$/i.test(word))
+  return words.some((word, at) => at < schema && /^TEMPORARY$/i.test(word))
+    ? ['IDLE_FROM', 'QUERY', ...words]
+    : words
 }
