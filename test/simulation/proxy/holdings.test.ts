@@ -100,6 +100,7 @@ test('every wait ends when it would have', () => {
     ...['BLMOVEM a b LEFT LEFT 3 COUNT 2 BULK', 'BLMPOP 3 1 a LEFT', 'BZMPOP 3 1 a MIN'],
     ...['BLPOP a 3e0', 'BLPOP a 3.', 'BLPOP a +0.3E+1', 'WAIT 5 3000', 'WAITAOF 0 5 3000'],
     ...['XREAD BLOCK 3000 STREAMS s $', 'XREADGROUP GROUP g block BLOCK 3000 STREAMS s >'],
+    'TS.READ series $ BLOCK 3000 1',
   ])
   const clients = lines.map(() => it.connect())
   for (const [at, client] of clients.entries()) client.send(lines[at])
