@@ -1,6 +1,7 @@
 /* What a client of a cluster's URL sees while shards fail over and slots move. */
 import { expect, test } from 'vitest'
 import { idOf, slotOf } from '../cluster/shards.ts'
+import { VirtualClient } from '../world/client.ts'
 import { A, B, C, start, stringsOf } from './start.ts'
 
 test('writes in flight count once through a failover, and other shards serve meanwhile', () => {
@@ -138,6 +139,25 @@ test('a blocked read of a series follows its slot', () => {
   expect(reader.replies).toEqual([writer.ask(`TS.RANGE ${A} 2 +`)])
   expect(writer.ask(`TS.NRANGE 2 ${A} ${A} 3 3`)).toBe('*1\r\n*2\r\n:3\r\n*2\r\n+3\r\n+3')
   expect(writer.ask(`TS.NRANGE 2 ${A} ${B} - +`)).toMatch(/^-CROSSSLOT/)
+})
+
+test('a query by labels leaves out the copy that a failed move has left at its target', () => {
+  const { connect, scene } = start()
+  const [source, target] = [scene.owner(A)!, scene.owner(B)!]
+  const clients = [connect(`TS.ADD ${B} 1 1 LABELS a kept`), connect(), connect()]
+  const direct = new VirtualClient(scene.world, target.host)
+  const setSlot = `CLUSTER SETSLOT ${slotOf(A)}`
+  const listed = (): string[] =>
+    [...clients, direct].flatMap(client =>
+      ['TS.QUERYINDEX a=(kept,copy)', 'TS.QUERYLABELS VALUES a'].flatMap(line => stringsOf(client.ask(line))),
+    )
+  const before = listed()
+  expect(new Set(before)).toEqual(new Set([B, 'kept']))
+  for (const line of [`${setSlot} IMPORTING ${idOf(source)}`, 'ASKING', `TS.CREATE ${A} LABELS a copy`])
+    expect(direct.ask(line)).toBe('+OK')
+  expect(listed()).toEqual(before)
+  direct.ask(`${setSlot} STABLE`)
+  expect(listed()).toEqual(before)
 })
 
 test('INFO names each module once', () => {
