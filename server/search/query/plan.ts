@@ -18,7 +18,7 @@ import { type Explanation, explanationOf } from './explanation.ts'
 import { WORDS_PER_UNIT } from './occurrences.ts'
 import { intersection, negation, optional, union } from './operators.ts'
 import { Scoring } from './scoring.ts'
-import { shapeClause } from './shape-clause.ts'
+import { ShapeWork, shapeClause } from './shape-clause.ts'
 import type { CircleNode, Node, Query, VectorQuery, WithinNode, WordNode } from './tree.ts'
 
 /** In units of `Pace`. */
@@ -48,6 +48,7 @@ export class Plan {
   /** The numbers of the fields whose words or tags it negates. */
   private readonly negated = new Set<number>()
   private negations = 0
+  private readonly shapeWork = new ShapeWork()
 
   private constructor(index: Index, query: Query, budget: Budget) {
     this.index = index
@@ -174,7 +175,7 @@ export class Plan {
       case 'circle':
         return this.circle(node)
       case 'shape':
-        return shapeClause(node, this.store, this.pace)
+        return shapeClause(node, this.store, this.pace, this.shapeWork)
       case 'missing':
         return new Filter(EVERY_DOCUMENT, entry => !entry.has(node.field.number))
       case 'keys':

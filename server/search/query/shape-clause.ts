@@ -5,7 +5,7 @@ import type { Store } from '../index/store.ts'
 import type { Field } from '../schema/definition.ts'
 import { overlap } from '../shapes/box.ts'
 import { POINTS_MAX, parseShape } from '../shapes/parse-shape.ts'
-import { effort, Polygon } from '../shapes/polygon.ts'
+import { effort, Polygon, STEPS_MAX } from '../shapes/polygon.ts'
 import { RELATIONS, type Relation, relates } from '../shapes/relations.ts'
 import { boxAround, boxIn, shapeIn } from '../shapes/stored-shape.ts'
 import type { Pace } from '../steps.ts'
@@ -20,6 +20,8 @@ const RELATION = new RegExp(`[\\0- ]*(${RELATIONS.join('|')})\\b`, 'iy')
 const POINT_BYTES = 640
 /** In units of `Pace`. */
 const STEPS_PER_UNIT = 4
+/** To build a polygon takes about so many steps for each word of its entry. */
+const STEPS_PER_WORD = 4
 const EVERYWHERE = {
   min: { x: -Infinity, y: -Infinity, z: -Infinity },
   max: { x: Infinity, y: Infinity, z: Infinity },
@@ -55,7 +57,25 @@ export class ShapeParser {
   }
 }
 
-export function shapeClause({ field, relation, shape, box }: ShapeNode, store: Store, pace: Pace): Clause {
+/** Nothing pauses while a document is tested, so all clauses of a query share one limit for it. */
+export class ShapeWork {
+  private id = -1
+  private steps = 0
+
+  /** @throws SearchError */
+  add({ id }: Entry, steps: number): void {
+    this.steps = id === this.id ? this.steps + steps : steps
+    this.id = id
+    if (this.steps > STEPS_MAX) throw new SearchError('ERR A large polygon is compared with too many shapes')
+  }
+}
+
+export function shapeClause(
+  { field, relation, shape, box }: ShapeNode,
+  store: Store,
+  pace: Pace,
+  work: ShapeWork,
+): Clause {
   const { number, isSpherical } = field
   const test = (entry: Entry): boolean => {
     const [start, end] = [entry.start(number), entry.end(number)]
@@ -63,6 +83,7 @@ export function shapeClause({ field, relation, shape, box }: ShapeNode, store: S
     if (!overlap(box, boxIn(entry.words, start, end))) return relation === 'DISJOINT'
     const holds = relates(shapeIn(entry.words, start, end, isSpherical), relation, shape)
     pace.spend((end - start + effort.steps) / STEPS_PER_UNIT)
+    work.add(entry, (end - start) * STEPS_PER_WORD + effort.steps)
     return holds
   }
   const ranges = store.boxesOf(field).ranges(relation === 'DISJOINT' ? EVERYWHERE : box)

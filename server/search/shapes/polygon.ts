@@ -7,7 +7,7 @@ import { around, type Box, boxOf, isCut, overlap } from './box.ts'
 import { AXES, between, cross, dot, isOnEdge, isSame, minus, side, unit, type Vector } from './vector.ts'
 
 /** Nothing pauses while a shape is checked or compared, so that may visit only so many boxes. */
-const STEPS_MAX = 2 ** 23
+export const STEPS_MAX = 2 ** 23
 const RIGHT: Vector = { x: 1, y: 0, z: 0 }
 const AHEAD: Vector = { x: 0, y: 1, z: 0 }
 /** The six points at which the sphere reaches farthest along an axis. */

@@ -117,6 +117,16 @@ test('bad queries', () => {
   )
 })
 
+test('the work on one document is limited for all clauses together', () => {
+  const teeth = Array.from({ length: 1000 }, (_, x) => `${x} ${2 + (x % 2)}`)
+  const comb = `POLYGON((${teeth}, 999 0, 0 0))`
+  const room = filled('FLAT', { a: comb, b: comb })
+  const found = (clauses: number): string =>
+    room.found('@g:[CONTAINS $s] '.repeat(clauses), 'PARAMS', '2', 's', 'POINT(1 1)', 'TIMEOUT', '0')
+  expect(found(200)).toBe('a b')
+  expect(found(400)).toMatch(/^-ERR .* too many shapes/)
+})
+
 test('a JSON document has one shape, or null', () => {
   const values = { one: '"POINT(1 1)"', nothing: 'null', list: '["POINT(1 1)"]', number: '1' }
   const room = new SearchRoom().load(
