@@ -11,7 +11,8 @@ export const ftCreate = searchCommand({
     'index [ON data-type] [PREFIX (count:integer prefix...)] [LANGUAGE language] [SCORE score:double] ' +
     '[FILTER filter] ["LANGUAGE_FIELD" language-field] ["PAYLOAD_FIELD" payload-field] ' +
     '["SCORE_FIELD" score-field] [STOPWORDS (stop-count:integer [stopword...])] [SKIPINITIALSCAN] ' +
-    'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|VECTOR) [option...])...',
+    '[TEMPORARY seconds:integer] ' +
+    'SCHEMA (field [AS alias] field-type=(TEXT|TAG|NUMERIC|GEO|GEOSHAPE|VECTOR) [option...])...',
   flags: ['write', 'denyoom'],
   run({ db, reply }, args, { catalog }) {
     if (db.index !== 0) throw new SearchError('Cannot create index on db != 0')

@@ -3,7 +3,7 @@
 import type { Path } from '../../values/json/path.ts'
 import type { Condition } from './condition.ts'
 
-export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'VECTOR'] as const
+export const FIELD_TYPES = ['TEXT', 'TAG', 'NUMERIC', 'GEO', 'GEOSHAPE', 'VECTOR'] as const
 export type FieldType = (typeof FIELD_TYPES)[number]
 
 /** A field of a hash, or a path in a JSON document. */
@@ -45,6 +45,8 @@ export interface Field extends Place {
   readonly isPhonetic: boolean
   /** Of TAG; '' if a value is one tag. */
   readonly separator: string
+  /** Of GEOSHAPE: whether its coordinates are longitudes and latitudes. */
+  readonly isSpherical: boolean
   readonly vector: VectorField | null
 }
 
@@ -66,6 +68,18 @@ export interface VectorField {
   readonly efRuntime: number
 }
 
+/** Of TEMPORARY. */
+interface Lifetime {
+  /** For how long the index may be idle. */
+  readonly ms: number
+  /**
+   * Whether that counts from its creation, or only once a primary has run a query on it. The former needs
+   * `IDLE_FROM CREATE`, which a client's FT.CREATE gets. So no upgrade, load or import deletes by itself the
+   * documents of an index from Redis, which releases up to 0.6.0 kept unused.
+   */
+  readonly isFromCreation: boolean
+}
+
 export interface Definition {
   readonly on: 'HASH' | 'JSON'
   /** At least one, which may be empty. */
@@ -81,6 +95,7 @@ export interface Definition {
   readonly stopWords: ReadonlySet<string>
   readonly hasOwnStopWords: boolean
   readonly skipsInitialScan: boolean
+  readonly lifetime: Lifetime | null
   /** Options with which Redis saves memory, and which change nothing here. */
   readonly hints: readonly string[]
   readonly fields: readonly Field[]

@@ -125,6 +125,52 @@ test('a blocked pop, an open transaction and a script follow their slot', () => 
   expect(reasons()).toEqual([])
 })
 
+test('a blocked read of a series follows its slot', () => {
+  const { connect, move, scene, world } = start()
+  const writer = connect(`TS.ADD ${A} 1 1 LABELS a x`, `TS.ADD ${B} 1 1 LABELS b y`)
+  const reader = connect()
+  reader.send(`TS.READ ${A} $ BLOCK 0 2`)
+  world.run(20)
+  writer.ask(`TS.ADD ${A} 2 2`)
+  expect(stringsOf(writer.ask('TS.QUERYLABELS LABELS'))).toEqual(['a', 'b'])
+  move(A, scene.owner(B)!)
+  writer.ask(`TS.ADD ${A} 3 3`)
+  world.run(20)
+  expect(reader.replies).toEqual([writer.ask(`TS.RANGE ${A} 2 +`)])
+  expect(writer.ask(`TS.NRANGE 2 ${A} ${A} 3 3`)).toBe('*1\r\n*2\r\n:3\r\n*2\r\n+3\r\n+3')
+  expect(writer.ask(`TS.NRANGE 2 ${A} ${B} - +`)).toMatch(/^-CROSSSLOT/)
+})
+
+test('a query by labels leaves out the copy that a failed move has left at its target', () => {
+  const { connect, scene } = start()
+  const [source, target] = [scene.owner(A)!, scene.owner(B)!]
+  const clients = [connect(`TS.ADD ${B} 1 1 LABELS a kept`), connect(), connect()]
+  const direct = new VirtualClient(scene.world, target.host)
+  const setSlot = `CLUSTER SETSLOT ${slotOf(A)}`
+  const listed = (): string[] =>
+    [...clients, direct].flatMap(client =>
+      ['TS.QUERYINDEX a=(kept,copy)', 'TS.QUERYLABELS VALUES a'].flatMap(line => stringsOf(client.ask(line))),
+    )
+  const before = listed()
+  expect(new Set(before)).toEqual(new Set([B, 'kept']))
+  for (const line of [`${setSlot} IMPORTING ${idOf(source)}`, 'ASKING', `TS.CREATE ${A} LABELS a copy`])
+    expect(direct.ask(line)).toBe('+OK')
+  expect(listed()).toEqual(before)
+  direct.ask(`${setSlot} STABLE`)
+  expect(listed()).toEqual(before)
+})
+
+test('INFO names each module once', () => {
+  const names = start()
+    .connect()
+    .ask('INFO modules')!
+    .match(/(?<=^module:name=)\w+/gm)
+  expect(names!.filter(name => name === 'search' || name === 'timeseries').sort()).toEqual([
+    'search',
+    'timeseries',
+  ])
+})
+
 test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', () => {
   const { all, connect, move, scene } = start()
   const client = connect()

@@ -20,8 +20,8 @@ test.each([
   ['k SCHEMA t TAG u AS t TEXT', 'Duplicate field in schema - t'],
   ['k SCHEMA t TAG SEPARATOR ab', 'Bad arguments for SEPARATOR: a separator is a single byte'],
   ['k ON JSON SCHEMA $[ TAG', 'Invalid JSONPath `$[`'],
-  ['k TEMPORARY 10 SCHEMA t TAG', 'ERR The option TEMPORARY of an index is not supported'],
-  ['k SCHEMA s GEOSHAPE', 'ERR The field type GEOSHAPE is not supported'],
+  ['k TEMPORARY -2 SCHEMA t TAG', 'Bad arguments for TEMPORARY: Value is outside acceptable bounds'],
+  ['k SCHEMA s GEOSHAPE ROUND', 'Field `ROUND` does not have a type'],
   ['k SCHEMA v VECTOR SVS-VAMANA 2 M 8', 'Unknown argument `M`'],
   [
     'k SCHEMA v VECTOR FLAT 2 DIM 2',
@@ -189,4 +189,15 @@ test('a user learns only of the keys that its patterns let it read', () => {
   ])
   ask('AUTH elsewhere any')
   expect([ask('SELECT 1'), ask('FT.SEARCH i *')]).toEqual(['OK', expect.stringMatching(/^-NOPERM To query/)])
+})
+
+test('a temporary index, which deletes its documents, takes the right to write them', () => {
+  const room = filled().load('ACL SETUSER u on nopass +@search %R~a:* ~b:*')
+  const client = room.connect()
+  const ask = (line: string) => parsed(room.raw(line.split(' '), client))
+  ask('AUTH u any')
+  for (const command of ['FT.CREATE', 'FT._CREATEIFNX'])
+    expect(ask(`${command} t PREFIX 1 a: TEMPORARY 1 SCHEMA t TAG`)).toMatch(/^-NOPERM .* read and write all/)
+  expect(ask('FT.CREATE lasting PREFIX 1 a: SCHEMA t TAG')).toBe('OK')
+  expect(ask('FT.CREATE own PREFIX 1 b: TEMPORARY 1 SCHEMA t TAG')).toBe('OK')
 })
