@@ -132,7 +132,7 @@ export interface LazyCode {
   series(): {
     replyInfo: Run
     replyRange(ctx: NodeContext, args: Args, isReversed: boolean): void
-    runByLabels(ctx: NodeContext, command: string, args: Args): void
+    runQuery(ctx: NodeContext, command: string, args: Args): void
     readShardPart(ctx: NodeContext, words: readonly string[]): ShardQuery | null
   }
   similar(): { replySimilar: Run }

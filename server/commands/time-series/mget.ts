@@ -10,6 +10,6 @@ export const tsMget = seriesCommand({
   flags: ['readonly'],
   route: 'query:any',
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MGET', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.MGET', args)
   },
 })

@@ -10,6 +10,6 @@ export const tsMrange = seriesCommand({
   flags: ['readonly'],
   route: 'query:any',
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MRANGE', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.MRANGE', args)
   },
 })

@@ -10,6 +10,6 @@ export const tsMrevrange = seriesCommand({
   flags: ['readonly'],
   route: 'query:any',
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.MREVRANGE', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.MREVRANGE', args)
   },
 })

@@ -12,6 +12,6 @@ export const tsNrange = seriesCommand({
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.NRANGE', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.NRANGE', args)
   },
 })

@@ -12,6 +12,6 @@ export const tsNrevrange = seriesCommand({
   flags: ['readonly', 'movablekeys'],
   keys: countedKeys(1, 'RO', 'access'),
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.NREVRANGE', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.NREVRANGE', args)
   },
 })

@@ -23,7 +23,7 @@ const QUERIES = new Map<string, readonly [number, (args: Args) => LabelQuery]>([
 ])
 
 /** `command` is the standard name. Those that name their keys need no labels, and no other shard. */
-export function runByLabels(ctx: NodeContext, command: string, args: Args): void {
+export function runQuery(ctx: NodeContext, command: string, args: Args): void {
   if (command === 'TS.READ') return replyRead(ctx, args)
   if (!QUERIES.has(command)) return replyJoined(ctx, args, command === 'TS.NREVRANGE')
   const [, read] = QUERIES.get(command)!

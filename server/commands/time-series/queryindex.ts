@@ -10,6 +10,6 @@ export const tsQueryindex = seriesCommand({
   flags: ['readonly'],
   route: 'query:any',
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.QUERYINDEX', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.QUERYINDEX', args)
   },
 })

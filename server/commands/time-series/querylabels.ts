@@ -11,6 +11,6 @@ export const tsQuerylabels = seriesCommand({
   flags: ['readonly'],
   route: 'query:any',
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.QUERYLABELS', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.QUERYLABELS', args)
   },
 })

@@ -12,6 +12,6 @@ export const tsRead = seriesCommand({
   flags: ['readonly', 'blocking'],
   keys: oneKey('RO', 'access'),
   run(ctx, args) {
-    ctx.node.lazyCode.series().runByLabels(ctx, 'TS.READ', args)
+    ctx.node.lazyCode.series().runQuery(ctx, 'TS.READ', args)
   },
 })
