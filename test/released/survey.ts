@@ -238,6 +238,8 @@ async function metrics({ control }) {
 const PATHS = ['/', '/healthz', '/readyz', '/metrics', '/topology', '/api/v1/openapi.json']
 /** Their members are not fields, or are listed as those of INFO and as directives. */
 const WITHOUT_FIELDS = /\/$|\/(metrics|openapi\.json|stream|config|series|replication|persistence)$/
+/** These lists have elements only if something is wrong, as on a busy machine. */
+const OF_TROUBLE = /\b(causes|problems)\[\]/
 
 /** Routes, their parameters, and the fields of their answers and of an error. */
 async function routes({ control }) {
@@ -260,7 +262,10 @@ async function routes({ control }) {
     const answer = await get(path)
     if (answer.status !== 404) lines.push(`route GET ${path}`)
     if (answer.status === 404 || WITHOUT_FIELDS.test(path)) await answer.body.cancel()
-    else lines.push(...pathsIn(await answer.json()).map(field => `route GET ${path} answers ${field}`))
+    else {
+      const fields = pathsIn(await answer.json()).filter(field => !OF_TROUBLE.test(field))
+      lines.push(...fields.map(field => `route GET ${path} answers ${field}`))
+    }
   }
   return lines
 }
