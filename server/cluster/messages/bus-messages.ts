@@ -106,9 +106,11 @@ export class BusMessages implements ClusterMessages {
     if (publication.purpose === 'relayed') return 'relayed'
     const { hasSyncSet, state } = this.cluster
     const isOfOurShard = sender.shardId === state.myself.shardId
-    if (!publication.isKept || !isOfOurShard) this.noteCrossing(publication, isOfOurShard)
+    // A new node has no subscribers of proxies, and may be about to join the shard that has kept the message.
+    const isNew = state.myself.isPrimary && state.myself.slotCount === 0
+    if (!publication.isKept || (!isOfOurShard && !isNew)) this.noteCrossing(publication, isOfOurShard)
     // Without a sync set, a promoted replica may lack it.
-    else if (hasSyncSet || !state.myself.isPrimary) return 'kept'
+    else if (isOfOurShard && (hasSyncSet || !state.myself.isPrimary)) return 'kept'
     return publication.purpose === 'direct' ? 'stray' : 'plain'
   }
 

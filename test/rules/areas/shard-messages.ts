@@ -114,6 +114,11 @@ export const rules: Rule[] = [
     '!isSharded && !this.cluster.topology.staysInOurShard(0)',
     'false',
   ]),
+  rule('a new node does not doubt kept messages', 'before it joined the shard', CLOSED, [
+    BUS,
+    '&& !isNew',
+    '',
+  ]),
   rule('only a leader tells of messages on the bus', 'before a subscription does not count', CLOSED, [
     BUS,
     'this.server.authority.leads',

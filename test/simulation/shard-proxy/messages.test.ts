@@ -1,7 +1,7 @@
 /* Subscribers and publishers at a cluster's URL, while primaries fail and slots move. */
 import { expect, test, vi } from 'vitest'
 import { Outcomes } from '../../../proxy/core/outcomes.ts'
-import { idOf } from '../cluster/shards.ts'
+import { idOf, PORT } from '../cluster/shards.ts'
 import { A, B, C, HOME, start } from './start.ts'
 import { delay, fail, heard, outcome, SCRIPT, type Setting, subscribeAt } from './subscribers.ts'
 
@@ -154,6 +154,23 @@ test('a message that has crossed before a subscription does not count', () => {
   it.world.run(2000)
   fail(it, A)
   expect(outcome(it, subscriber)).toEqual([''])
+})
+
+test('a subscriber stays at a primary that has heard messages before it joined the shard', () => {
+  const it = start()
+  const { connect, scene, world } = it
+  const [home, subscriber, added] = [scene.owner(A)!, connect('SUBSCRIBE news'), scene.addServer()]
+  added.boot()
+  scene.until(() => added.isReady)
+  scene.demand(added, `CLUSTER MEET ${home.host} ${PORT}`)
+  world.run(2000)
+  connect('PUBLISH news 1')
+  world.run(100)
+  scene.demand(added, `CLUSTER REPLICATE ${idOf(home)}`)
+  world.run(3000)
+  scene.elect(added, '')
+  connect('PUBLISH news 2')
+  expect(outcome(it, subscriber)).toEqual(['1 2'])
 })
 
 test('a subscriber is closed when a shard whose messages it has had is gone', () => {
