@@ -174,6 +174,13 @@ const withoutOracles: Reasons = {
   ],
 }
 
+const atUrl: Reasons = {
+  'CLIENT KILL also counts the two replicas, which connected_clients leaves out': [
+    'CLIENT KILL SKIPME YES/NO will kill all clients',
+  ],
+  'an appliance has further directives that cannot be set while it runs, such as journal': ['CONFIG sanity'],
+}
+
 /** The reason why a test fails, by its name. */
 export const differences: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries({
@@ -181,6 +188,7 @@ export const differences: Readonly<Record<string, string>> = Object.fromEntries(
     ...asRedis,
     ...internal,
     ...onPurpose,
+    ...(process.env.AT === 'url' ? atUrl : {}),
     ...(hasOracles ? {} : withoutOracles),
   }).flatMap(([reason, names]) => names.map(name => [name, reason])),
 )
