@@ -27,6 +27,8 @@ import type { Scope } from './key-filter.ts'
 
 /** A cache that was full may come out this much above its maxmemory. */
 const EXCESS_SHARE = 0.1
+/** A time that has not passed on any server. */
+const FAR_AHEAD_MS = String(2 ** 45)
 const ABOVE_LIMIT = 'is above its proto-max-bulk-len or query buffer limit'
 
 /** The server is a node of a cluster, so each shard is a destination. */
@@ -227,10 +229,17 @@ export class Destination {
       const isForm = /payload version|Bad data format/.test(error)
       throw this.cannot(isForm ? this.whyUnreadable(what, features) : error)
     }
-    const unblessed = needs.blessing ? await session.errorOf('BLESS', 'SET', key, 'NO-EVICT') : null
-    if (unblessed !== null && !/^ERR no such key|^OOM /.test(unblessed))
-      throw this.cannot(`it cannot keep keys from eviction (${unblessed.replace(/, with args .*/s, '')})`)
+    if (needs.memberExpiry)
+      await this.expectAbleTo('let set members expire', 'SPEXPIREAT', key, FAR_AHEAD_MS, 'MEMBERS', '1', '')
+    if (needs.blessing) await this.expectAbleTo('keep keys from eviction', 'BLESS', 'SET', key, 'NO-EVICT')
     await this.expectWrites(key, needs.fieldExpiry, flushes)
+  }
+
+  /** Runs a write on a missing key. A server that has the command refuses it while a replica lacks it. */
+  private async expectAbleTo(what: string, ...request: string[]): Promise<void> {
+    const error = await this.session.errorOf(...request)
+    if (error !== null && !/^ERR no such key|^OOM /.test(error))
+      throw this.cannot(`it cannot ${what} (${error.replace(/, with args .*/s, '')})`)
   }
 
   /** The part of `dryRun` that needs no data, and that will not pass while the data is being built. */
@@ -414,6 +423,7 @@ export interface Needs {
   longestPaged: number
   /** Large hashes have no sample, and need a command for their fields' times. */
   fieldExpiry: boolean
+  memberExpiry: boolean
   blessing: boolean
   /** A key's name and its payload for RESTORE, for each type and each set of features. */
   readonly samples: Map<string, { what: string; features: Features; payload: Uint8Array }>

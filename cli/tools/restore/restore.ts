@@ -228,6 +228,7 @@ async function inspect(
       longestString: 0,
       longestPaged: 0,
       fieldExpiry: false,
+      memberExpiry: false,
       blessing: false,
       samples: new Map(),
     }
@@ -248,6 +249,7 @@ async function inspect(
     const features = featuresOfValue(values, owner)
     const form = `${typeOf(owner.records.meta)} ${Object.values(features)}`
     needs.fieldExpiry ||= features.fieldExpiry
+    needs.memberExpiry ||= features.memberExpiry === true
     const mayBeLarge = isPaged(owner) && bytes > SMALL_BYTES
     if (needs.samples.has(form) && !mayBeLarge) return
     const payload = destination.payloadOf(values, owner)

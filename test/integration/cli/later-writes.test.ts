@@ -1,5 +1,6 @@
 /* The tools carry the expiry of members and the mark of BLESS. */
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { connect } from 'node:net'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { type ServerProcess, startServer } from '../../support/servers.ts'
 import { answers, EQUAL, many, NO_DELAY, url, withUsers } from './import/sides.ts'
 import { ask, at, holdfast } from './tool.ts'
@@ -39,6 +40,26 @@ test('a backup and its restore', async () => {
   expect(await holdfast('backup', 'later.rdb', at(source), '-q')).toMatchObject({ code: 0 })
   expect(await holdfast('restore', 'later.rdb', at(target), '-q')).toMatchObject({ code: 0, err: '' })
   expect(await answers(target, QUESTIONS)).toEqual(await answers(source, QUESTIONS))
+})
+
+test('a restore changes nothing on a server that will not let members expire', async () => {
+  await ask(target, 'SADDEX set PXAT 4000000000000 MEMBERS 1 a')
+  expect(await holdfast('backup', 'members.rdb', at(target), '-q')).toMatchObject({ code: 0 })
+  const server = await startServer('holdfast', { args: NO_DELAY })
+  const older = connect(server.port, '127.0.0.1')
+  onTestFinished(async () => {
+    older.destroy()
+    await server.stop()
+  })
+  older.resume().write('REPLCONF capa eof capa psync2 capa holdfast\r\nPSYNC ? -1\r\n')
+  await expect.poll(() => ask(server, 'INFO replication')).toContain('connected_slaves:1')
+  await ask(server, 'SET kept v')
+  const { code, err } = await holdfast('restore', 'members.rdb', at(server), '--replace')
+  expect(await ask(server, 'KEYS *')).toEqual(['kept'])
+  expect({ code, err }).toEqual({
+    code: 1,
+    err: expect.stringMatching(/is unchanged: .*members that expire/s),
+  })
 })
 
 test('the undo of a flush brings both back from the log, and does not bless a newer key', async () => {
