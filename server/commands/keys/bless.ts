@@ -5,8 +5,11 @@ import type { NodeContext } from '../../subsystems.ts'
 
 const KIND = { group: 'generic', since: '8.12.0' } as const
 
-function secondKey(access: 'RO' | 'RW'): KeySpec[] {
-  return [{ flags: [access], begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }]
+/** Redis lacks `update` here. Without it, the right to read a key would be enough to change its blessing. */
+const CHANGED: KeySpec['flags'] = ['RW', 'update']
+
+function secondKey(flags: KeySpec['flags']): KeySpec[] {
+  return [{ flags, begin: { index: 2 }, find: { last: 0, step: 1, limit: 0 } }]
 }
 
 const clear = command<NodeContext>({
@@ -18,7 +21,7 @@ const clear = command<NodeContext>({
   syntax: 'key NO-EVICT',
   flags: ['write', 'fast'],
   categories: ['@dangerous'],
-  keys: secondKey('RW'),
+  keys: secondKey(CHANGED),
   run: (ctx, args) => ctx.node.lazyCode.blessings().changeBlessing(ctx, args, false),
 })
 
@@ -31,7 +34,7 @@ const get = command<NodeContext>({
   syntax: 'key',
   flags: ['fast'],
   categories: ['@keyspace'],
-  keys: secondKey('RO'),
+  keys: secondKey(['RO']),
   run: (ctx, args) => ctx.node.lazyCode.blessings().replyBlessing(ctx, args),
 })
 
@@ -58,7 +61,7 @@ const set = command<NodeContext>({
   syntax: 'key NO-EVICT',
   flags: ['write', 'denyoom', 'fast'],
   categories: ['@dangerous'],
-  keys: secondKey('RW'),
+  keys: secondKey(CHANGED),
   run: (ctx, args) => ctx.node.lazyCode.blessings().changeBlessing(ctx, args, true),
 })
 

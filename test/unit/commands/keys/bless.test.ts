@@ -21,6 +21,16 @@ test('its replies, notifications and errors', () => {
     expect(room.say(`BLESS ${line}`)).toBe('-ERR syntax error')
 })
 
+test('a user cannot change the blessing of a key that it may only read', () => {
+  const room = new ServerRoom()
+  room.pipeline('MSET own v read v', 'ACL SETUSER u on nopass +@all ~own %R~read', 'AUTH u any')
+  for (const change of ['SET', 'CLEAR']) {
+    expect(room.say(`BLESS ${change} read NO-EVICT`)).toMatch(/^-NOPERM/)
+    expect(room.say(`BLESS ${change} own NO-EVICT`)).toBe(':1')
+  }
+  expect(room.say('BLESS GET read')).toBe('[]')
+})
+
 test.each([
   ['SET k v;SETRANGE k 2000 x;SET k w', 'k'],
   ['SET k v;APPEND k w;EXPIRE k 9;PERSIST k', 'k'],
