@@ -35,7 +35,8 @@ const prepare = command<NodeContext>({
   summary: 'Gives a name to a list of fields, for HIMPORT SET on this connection.',
   complexity: 'O(N*log(N)) for N fields.',
   syntax: 'fieldset-name field...',
-  flags: ['denyoom', 'noscript'],
+  // Without Redis's `denyoom`, so that the proxy can prepare a client's fieldsets again on a full server.
+  flags: ['noscript'],
   usesHeap: 'names',
   run: (ctx, args) => ctx.node.lazyCode.fieldsets().prepare(ctx, args),
 })

@@ -99,6 +99,15 @@ test('the fieldsets of HIMPORT are as before', () => {
   expect(results.map(each => each.join(''))).toEqual(['++', '+-', '--', '--', '-+'])
 })
 
+test('a full server takes small fieldsets, so that their client stays connected in a failover', () => {
+  const it = start('receipt', ['maxmemory 1'])
+  const client = it.connect()
+  expect(client.ask('HIMPORT PREPARE small f')).toBe('+OK')
+  expect(client.ask(`HIMPORT PREPARE large ${'f'.repeat(20_000)}`)).toMatch(/^-OOM/)
+  it.failOver()
+  expect(client.ask('HIMPORT DISCARDALL')).toBe(':1')
+})
+
 test('a transaction goes on, unless it watches a key', () => {
   const it = start()
   const clients = [['WATCH k', 'UNWATCH'], ['WATCH k', 'MULTI', 'DISCARD'], ['WATCH k']].map(lines =>
