@@ -35,11 +35,14 @@ export interface EvictionHost {
  * The most keys that a call evicts per point of tenacity: 200 at the default 10, about half a millisecond.
  */
 const KEYS_PER_TENACITY = 20
-/** After this many draws of keys that are in transit, there is taken to be no other. */
+/** Towards that bound, so many draws of keys that are spared count as one evicted key. */
+const MISSES_PER_KEY = 16
+/** After this many draws of keys that are spared, the next database is tried. */
 const DRAWS_MAX = 256
 /**
- * Among blessed keys, the draws are so many times those that find another key on average, up to a limit of a
- * few milliseconds. Without that average, they are `DRAWS_AMONG_BLESSED`.
+ * If that finds nothing, a long search among blessed keys follows. It has so many times the draws that find
+ * another key on average, up to a limit of some milliseconds. Without that average, it has at most
+ * `DRAWS_AMONG_BLESSED`.
  */
 const BLESSED_MARGIN = 16
 const BLESSED_DRAWS_MAX = 65_536
@@ -59,6 +62,8 @@ export class Eviction {
   private nextDb = 0
   /** Bytes in use at the end of the last unfinished call. */
   private left = 0
+  /** The draws of spared keys on the way to the current victim. */
+  private misses = 0
 
   constructor(keyspace: Keyspace, random: Random, host: EvictionHost) {
     this.keyspace = keyspace
@@ -122,7 +127,9 @@ export class Eviction {
         keyspace.reclaim()
         continue
       }
-      found = this.evictOne(policy)
+      this.misses = 0
+      found = this.evictOne(policy) || this.evictRandom(policy.startsWith('volatile-'), true)
+      steps += Math.floor(this.misses / MISSES_PER_KEY)
       if (found) evicted++
     }
     if (evicted > 0) host.onBatch(policy, evicted)
@@ -144,7 +151,7 @@ export class Eviction {
   /** Evicts the best candidate; false when the policy allows none. */
   private evictOne(policy: string): boolean {
     const volatile = policy.startsWith('volatile-')
-    if (policy.endsWith('-random')) return this.evictRandom(volatile)
+    if (policy.endsWith('-random')) return this.evictRandom(volatile, false)
     if (policy !== this.pooledFor) this.pool.clear()
     this.pooledFor = policy
     for (;;) {
@@ -155,13 +162,13 @@ export class Eviction {
     }
   }
 
-  /** Evicts a random key, from each database in turn. */
-  private evictRandom(volatile: boolean): boolean {
+  /** Evicts a random key, from each database in turn; `isLong` for the long search among blessed keys. */
+  private evictRandom(volatile: boolean, isLong: boolean): boolean {
     const { databases } = this.keyspace
     for (let i = 0; i < databases.length; i++) {
       this.nextDb = (this.nextDb + 1) % databases.length
       const db = databases[this.nextDb]!
-      const ref = this.draw(db, volatile)
+      const ref = this.draw(db, volatile, isLong ? drawsAmongBlessed(db, volatile) : DRAWS_MAX)
       if (ref === 0) continue
       db.writeRecord(ref)
       this.remove(db)
@@ -195,14 +202,15 @@ export class Eviction {
     return db.records.hasBlessing(ref) || isInTransit(db, this.keyspace.state, ref)
   }
 
-  private draw(db: Database, volatile: boolean): number {
+  private draw(db: Database, volatile: boolean, most: number): number {
     const { random } = this
-    const most = db.table.blessed === 0 ? DRAWS_MAX : drawsAmongBlessed(db, volatile)
+    if (db.table.blessed > 0 && db.table.blessed === db.table.count) return 0
     for (let tries = 0; tries < most && (!volatile || db.expires.count > 0); tries++) {
       const ref = volatile
         ? db.expires.at(random.below(db.expires.count))
         : db.table.sample(random.below(2 ** 32), random.below(2 ** 32))
       if (ref === 0 || !this.isSpared(db, ref)) return ref
+      this.misses++
     }
     return 0
   }
@@ -216,7 +224,7 @@ export class Eviction {
     for (const db of keyspace.databases) {
       const { records } = db
       for (let i = Math.min(volatile ? db.expires.count : db.table.count, samples); i > 0; i--) {
-        const ref = this.draw(db, volatile)
+        const ref = this.draw(db, volatile, DRAWS_MAX)
         if (ref === 0) break
         any = true
         const score = scoreOf(keyspace.state, db, ref, order)
@@ -230,11 +238,12 @@ export class Eviction {
 }
 
 function drawsAmongBlessed({ expires, table }: Database, volatile: boolean): number {
+  if (table.blessed === 0) return 0
   const count = volatile ? expires.count : table.count
   const others = count - table.blessed
   if (others > 0) return Math.min(DRAWS_MAX + (BLESSED_MARGIN * count) / others, BLESSED_DRAWS_MAX)
   // It is not known how many of the blessed keys have an expiry.
-  return volatile && table.blessed < table.count ? DRAWS_AMONG_BLESSED : 0
+  return Math.min(BLESSED_MARGIN * count, DRAWS_AMONG_BLESSED)
 }
 
 /**

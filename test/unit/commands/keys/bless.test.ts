@@ -1,5 +1,5 @@
 /* BLESS, by the reference of Redis 8.12. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { Eviction } from '../../../../server/keyspace/eviction/eviction.ts'
 import { ServerRoom } from '../server-room.ts'
 
@@ -73,27 +73,41 @@ test('a payload has no blessing, and RESTORE keeps that of the key that it repla
   expect(room.logged().at(-2)).toBe('BLESS SET k NO-EVICT')
 })
 
+function alwaysFull({ server }: ServerRoom, policy: string, tenacity: number): Eviction {
+  return new Eviction(server.keyspace, server.random, {
+    limit: () => 1,
+    used: () => 2,
+    policy: () => policy,
+    samples: () => 5,
+    tenacity: () => tenacity,
+    recount() {},
+    suspended: () => false,
+    onBatch() {},
+  })
+}
+
 test.each(['allkeys-lru', 'allkeys-random', 'volatile-ttl', 'volatile-random'])(
   '%s evicts the few other keys, and then no more',
   policy => {
     const room = new ServerRoom()
-    const { keyspace } = room.server
     const keys = Array.from({ length: 1000 }, (_, i) => `k${i}`)
     room.pipeline(
       ...keys.map(key => `SET ${key} v EX 99`),
       ...keys.slice(3).map(key => `BLESS SET ${key} NO-EVICT`),
     )
-    const eviction = new Eviction(keyspace, room.server.random, {
-      limit: () => 1,
-      used: () => 2,
-      policy: () => policy,
-      samples: () => 5,
-      tenacity: () => 100,
-      recount() {},
-      suspended: () => false,
-      onBatch() {},
-    })
-    expect(eviction.makeRoom()).toBe(false)
+    expect(alwaysFull(room, policy, 100).makeRoom()).toBe(false)
     expect(room.pipeline('DBSIZE', 'EXISTS k0 k1 k2')).toBe(':997 :0')
   },
 )
+
+test.each(['allkeys-lru', 'allkeys-random'])('%s does not search long among blessed keys at once', policy => {
+  const room = new ServerRoom()
+  const keys = Array.from({ length: 4000 }, (_, i) => `k${i}`)
+  room.pipeline(...keys.map(key => `SET ${key} v`), ...keys.slice(40).map(key => `BLESS SET ${key} NO-EVICT`))
+  const draws = vi.spyOn(room.server.keyspace.databases[0]!.table, 'sample')
+  const eviction = alwaysFull(room, policy, 10)
+  expect(eviction.makeRoom()).toBe(true)
+  expect(draws.mock.calls.length).toBeLessThan(8000)
+  for (let calls = 0; calls < 40 && eviction.unfinished; calls++) eviction.makeRoom()
+  expect(room.say('DBSIZE')).toBe(':3960')
+})
