@@ -17,6 +17,8 @@ import { ANY_SLOT } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 import { ask, type ClientContext, PING, refuse, repeatAt, type Task, textOf, wordsOf } from './task.ts'
 
+const HOME_MOVED = 'slot 0 has moved'
+
 export class Subscriptions {
   /** The leg with its channels and patterns, if it has any. */
   private home: Leg | null = null
@@ -40,13 +42,28 @@ export class Subscriptions {
   get gap(): string | null {
     const { legs, shards } = this.ctx
     const { home, mirrors } = this
-    if (home !== null && home.shard !== (shards.map.owner(0) ?? home.shard)) return 'slot 0 has moved'
+    if (home !== null && this.isFormerHome(home)) return HOME_MOVED
     const hears = (shard: ClusterShard): boolean =>
       shard === home?.shard || mirrors.has(legs.mirrors.get(shard)!)
     if (this.notified.size > 0 && !shards.map.owners.every(hears)) return 'a shard has got its first slots'
     const hasMoved = ([name, { shard }]: [string, Leg]): boolean =>
       shard !== (shards.map.owner(slotOfName(name)) ?? shard)
     return this.shardChannels.entries().some(hasMoved) ? "a shard channel's slot has moved" : null
+  }
+
+  private isFormerHome({ shard }: Leg): boolean {
+    return shard !== (this.ctx.shards.map.owner(0) ?? shard)
+  }
+
+  /**
+   * That leg has confirmed a subscription. If slot 0 has moved meanwhile, `gap` has not seen it, so this
+   * closes the client and returns false.
+   */
+  private settleAt(leg: Leg): boolean {
+    this.home = leg
+    if (!this.isFormerHome(leg)) return true
+    this.ctx.close({ reason: 'missed-messages', trouble: HOME_MOVED })
+    return false
   }
 
   clear(): void {
@@ -76,7 +93,8 @@ export class Subscriptions {
   /** Sends a plain change. */
   send(leg: Leg, args: Args, call: Call): void {
     call.onAnswer = () => {
-      this.home = leg.session.state.hasChannelsOrPatterns ? leg : null
+      if (leg.session.state.hasChannelsOrPatterns) this.settleAt(leg)
+      else this.home = null
     }
     this.ctx.legs.send(leg, args, call)
   }
@@ -101,7 +119,7 @@ export class Subscriptions {
     const keyOf = (each: string): string => `${Number(isPattern)}${each}`
     const isLeaving = name.includes('un')
     if (!isLeaving) {
-      this.home = leg
+      if (!this.settleAt(leg)) return
       for (const each of mirrored) notified.add(keyOf(each))
       for (const shard of mirrored.length > 0 ? shards.map.owners : [])
         if (shard !== leg.shard) mirrors.add(legs.mirror(shard))

@@ -168,3 +168,20 @@ test('a message that the former shard of slot 0 may have delivered closes the su
   delete cluster.relay
   expect(outcome(it, subscriber)).toEqual(['', 'missed-messages'])
 })
+
+test.each(['news', 'news __keyspace@0__:k'])(
+  'SUBSCRIBE %s closes if slot 0 moves before its confirmation arrives',
+  channels => {
+    const it = start()
+    const { connect, move, proxy, scene, world } = it
+    const [home, client] = [scene.owner(HOME)!, connect('SUBSCRIBE old', 'UNSUBSCRIBE old')]
+    const release = delay(it, (from, to) => from === home.host && to === proxy.host)
+    client.send(`SUBSCRIBE ${channels}`)
+    world.run(5)
+    move(HOME, scene.owner(B)!)
+    world.run(100)
+    release()
+    connect(`${SCRIPT} 1`)
+    expect(outcome(it, client).at(-1)).toBe('missed-messages')
+  },
+)
