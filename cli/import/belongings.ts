@@ -6,7 +6,7 @@
 
 import { defaultSettings } from '../../server/backup/own-config.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
-import { keyOfLine, requestToSet } from '../../shared/acl/roles.ts'
+import { keyOfLine, requestToSet, rolesIn } from '../../shared/acl/roles.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { comparable } from '../../shared/acl/words.ts'
 import { readable } from '../../shared/bytes/text.ts'
@@ -33,6 +33,8 @@ export class Belongings {
   heading = 'Users, passwords, settings and cached scripts stay behind.'
   /** Sentences on what differs, and does not come. */
   readonly notes: string[] = []
+  /** All users and roles of the source. */
+  private known: Values = new Map()
   private readonly settings: Values = new Map()
   private readonly left: Values = new Map()
 
@@ -91,6 +93,7 @@ export class Belongings {
     if (typeof present === 'string') refusals.push(present)
     for (const name of this.users.keys())
       if (typeof present === 'string' || present.has(name)) this.users.delete(name)
+    if (typeof present !== 'string') refusals.push(...this.dropUsersOfOtherRoles(present))
     await send('user', this.users, (name, rules) => requestToSet(name, rules.split(' ')))
     await send('setting', this.settings, (name, value) => ['CONFIG', 'SET', name, value])
     return refusals
@@ -109,6 +112,8 @@ export class Belongings {
       } else if (isMerge || (isOpen(users, name) && !isOpen(present))) withheld.push(name)
       else this.users.set(name, rules)
     }
+    this.known = users
+    this.notes.push(...this.dropUsersOfOtherRoles(present))
     const why = isMerge ? 'with --merge' : 'without a password'
     if (withheld.length > 0) this.notes.push(`Users do not come ${why}: ${listText(withheld)}.`)
     if (differing.length > 0)
@@ -117,6 +122,17 @@ export class Belongings {
       )
     if (isOpen(present) && !isOpen(users))
       this.notes.push('The target admits clients without a password, and the source does not.')
+  }
+
+  /** Such a user would get rights that it never had. Returns a sentence that names them, if there are any. */
+  private dropUsersOfOtherRoles(present: Values): string[] {
+    const differs = (role: string): boolean => present.has(role) && present.get(role) !== this.known.get(role)
+    const names = [...this.users].flatMap(([name, rules]) =>
+      rolesIn(rules.split(' ')).some(differs) ? name : [],
+    )
+    for (const name of names) this.users.delete(name)
+    if (names.length === 0) return []
+    return [`Users do not come if one of their roles has other rules at the target: ${listText(names)}.`]
   }
 
   /** With `--merge` the target serves others too, whose keys an eviction policy would put at risk. */

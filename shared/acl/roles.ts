@@ -25,6 +25,11 @@ export function keyOfLine([kind, name = '']: readonly string[]): string {
   return kind === 'role' ? roleKey(name) : name
 }
 
+/** The keys of the roles that these rules, as a server describes a user, assign. */
+export function rolesIn(rules: readonly string[]): string[] {
+  return rules.flatMap(rule => /^role=(.*)/.exec(rule)?.[1]?.split(',').map(roleKey) ?? [])
+}
+
 /** The request that gives a user or role exactly these rules. */
 export function requestToSet(key: string, rules: readonly string[]): string[] {
   const [kind, name] = headOf(key)
