@@ -9,7 +9,7 @@ import { SHARED_DIRECTIVES } from '../../../server/config/shared-directives.ts'
 import type { Entry } from '../../../server/engine/metadata/format.ts'
 import { FLUSH, parseEntry, type SharedKind, topicOf } from '../../../server/shared-config/entry.ts'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
-import { headOf, isRoleKey, keyOfLine, requestToSet } from '../../../shared/acl/roles.ts'
+import { headOf, isRoleKey, keyOfLine, requestToSet, rolesIn } from '../../../shared/acl/roles.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { utf8 } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../mistake.ts'
@@ -41,6 +41,7 @@ function itemsOf(kind: SharedKind, metadata: readonly Entry[]): Item[] {
   return [...items.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
+const rulesOf = ({ value }: Item): string[] => JSON.parse(value)
 const namesOf = (items: readonly Item[]): string => items.map(({ name }) => utf8(name)).join(', ')
 
 /** The users with which the operator, the servers and the sentinels log in. */
@@ -70,12 +71,9 @@ export class Belongings {
     chosen.scripts = itemsOf('script', metadata).filter(
       ({ name, value }) => name !== FLUSH.name && value !== '',
     )
+    const users = itemsOf('user', metadata).filter(({ value }) => value !== '')
     const notes = [
-      await chosen.chooseUsers(
-        itemsOf('user', metadata).filter(({ value }) => value !== ''),
-        session,
-        withUsers,
-      ),
+      ...(await chosen.chooseUsers(users, session, withUsers)),
       await chosen.chooseSettings(itemsOf('setting', metadata), session, withUsers),
     ]
     for (const note of notes) if (note !== null && !quiet) warn(note)
@@ -105,32 +103,45 @@ export class Belongings {
       for (const { name, value } of this.scripts) await send(`script ${name}`, 'SCRIPT', 'LOAD', value)
       for (const { name, value } of this.settings) await send(`setting ${name}`, 'CONFIG', 'SET', name, value)
       const rolesFirst = this.users.toSorted((a, b) => Number(isRoleKey(b.name)) - Number(isRoleKey(a.name)))
-      for (const { name, value } of rolesFirst)
-        await send(headOf(name).join(' '), ...requestToSet(name, JSON.parse(value)))
+      for (const user of rolesFirst)
+        await send(headOf(user.name).join(' '), ...requestToSet(user.name, rulesOf(user)))
     }
     if (refusals.length > 0) throw new Mistake(sentence(`The keys are restored, but ${refusals.join('; ')}`))
   }
 
-  /** The target's own files count for more than those of the backup. */
-  private async chooseUsers(
-    users: readonly Item[],
-    session: Session,
-    isAsked: boolean,
-  ): Promise<string | null> {
-    if (users.length === 0) return null
+  /** The target's own files count for more than those of the backup. Returns notes. */
+  private async chooseUsers(users: readonly Item[], session: Session, isAsked: boolean): Promise<string[]> {
+    if (users.length === 0) return []
     const vital = await vitalUsers(session)
     const listed = await session.call('ACL', 'LIST')
-    const present = new Set(
-      'items' in listed ? listed.items.map(line => keyOfLine(textOf(line).split(' '))) : [],
-    )
+    const lines = 'items' in listed ? listed.items.map(line => textOf(line).split(' ')) : []
+    const present = new Map(lines.map(words => [keyOfLine(words), words.slice(2)]))
+    for (const [name, rules] of present)
+      if (vital.has(name)) for (const role of rolesIn(rules)) vital.add(role)
     const stays = ({ name, isShared }: Item): boolean => vital.has(name) || (!isShared && present.has(name))
-    const { kept = [], taken = [] } = Object.groupBy(users, user => (stays(user) ? 'kept' : 'taken'))
-    if (!isAsked)
-      return taken.length === 0
-        ? null
-        : `The backup also has ${count(taken.length, 'user')}, which --with-users restores.`
+    if (!isAsked) {
+      const { length } = users.filter(user => !stays(user))
+      return length === 0
+        ? []
+        : [`The backup also has ${count(length, 'user')}, which --with-users restores.`]
+    }
+    // A user with such a role would get rights that it never had.
+    const differs = (role: string): boolean => {
+      const saved = users.find(({ name }) => name === role)
+      if (saved === undefined) return present.has(role)
+      return stays(saved) && present.get(role)?.join(' ') !== rulesOf(saved).join(' ')
+    }
+    const fateOf = (user: Item) =>
+      stays(user) ? 'kept' : rolesIn(rulesOf(user)).some(differs) ? 'left' : 'taken'
+    const { kept = [], left = [], taken = [] } = Object.groupBy(users, fateOf)
     this.users.push(...taken)
-    return kept.length === 0 ? null : `These users stay as the target has them: ${namesOf(kept)}.`
+    const notes: string[] = []
+    if (kept.length > 0) notes.push(`These users stay as the target has them: ${namesOf(kept)}.`)
+    if (left.length > 0)
+      notes.push(
+        `Users are not restored if one of their roles has other rules at the target: ${namesOf(left)}.`,
+      )
+    return notes
   }
 
   /** Only where the target has the default. */
