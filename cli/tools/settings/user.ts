@@ -1,5 +1,6 @@
 /** `holdfast user`: lists and changes the users of all servers. */
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
+import { isRoleKey } from '../../../shared/acl/roles.ts'
 import { hashRule } from '../../appliance/access.ts'
 import { Mistake } from '../../mistake.ts'
 import type { JobFlags } from '../../operation/flags.ts'
@@ -33,7 +34,7 @@ export async function setUser(name: string, words: string[], flags: UserFlags): 
   const given = words.filter(word => word !== '--force')
   if (given.some(rule => /^(--|-[a-z]$)/.test(rule)))
     throw new Mistake("Put the flags before the user's name.")
-  refuseNodeUser(name)
+  refuseName(name)
   const target = readCertainTarget(undefined, flags, 'server')
   const generated = flags.generatePassword ? randomPassword() : undefined
   const password = flags.passwordStdin
@@ -60,7 +61,7 @@ export async function setUser(name: string, words: string[], flags: UserFlags): 
 }
 
 export async function deleteUser(name: string, flags: UserFlags): Promise<number> {
-  refuseNodeUser(name)
+  refuseName(name)
   const target = readCertainTarget(undefined, flags, 'server')
   return changeEverywhere(target, flags, {
     title: 'user delete',
@@ -77,7 +78,10 @@ export async function deleteUser(name: string, flags: UserFlags): Promise<number
   })
 }
 
-function refuseNodeUser(name: string): void {
+function refuseName(name: string): void {
+  // The list shows a role by its key.
+  if (isRoleKey(name))
+    throw new Mistake('That is a role. Change it with ACL SETROLE, or delete it with ACL DELROLE.')
   if (name !== NODE_USER) return
   throw new Mistake(
     `The nodes log in to each other as ${name}; "holdfast rotate-password" renews its secret.`,

@@ -32,3 +32,12 @@ test('a restore keeps the role of the operator, and gives it to no user of the b
   expect(await ask(target, 'AUTH op b', 'ACL USERS')).toEqual(['default', 'guest', 'op'])
   expect(err).toContain('one of their roles has other rules at the target: clerk.')
 })
+
+test('holdfast user delete does not report that it has deleted a role', async () => {
+  const server = await startServer('holdfast', { args: SHARED })
+  await ask(server, 'ACL SETROLE staff +get')
+  expect(await holdfast('user', 'delete', '-u', at(server), 'role staff')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('ACL DELROLE'),
+  })
+})
