@@ -14,7 +14,7 @@ import { Names } from '../../../sentinel/io/names.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { createServerConfig } from '../../../server/config/server-config.ts'
 import { renameWarnings } from '../../../server/log/renamed-commands.ts'
-import { keyOfLine } from '../../../shared/acl/roles.ts'
+import { keyOfLine, NO_SUCH_ROLE } from '../../../shared/acl/roles.ts'
 import { Users } from '../../../shared/acl/users.ts'
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { readable } from '../../../shared/bytes/text.ts'
@@ -122,6 +122,7 @@ export function checkConfigFile(path: string, findings: Findings): void {
   const commands = commandsOf(program)
   const users = new Users(commands)
   const declared = new Set<string>()
+  const roles = new Set(lines.flatMap(({ argv }) => (argv?.[0] === 'role' ? argv.slice(1, 2) : [])))
   let ofWhole: ConfigError | null = null
   for (const line of lines) {
     const [name = 'The line', first = '', ...rest] = line.argv ?? []
@@ -132,6 +133,8 @@ export function checkConfigFile(path: string, findings: Findings): void {
       const key = keyOfLine([name, first])
       reason = declared.has(key) ? 'It is declared twice' : users.refusal([key, ...rest])
       declared.add(key)
+      const user = users.draft(key, rest, undefined)
+      if (typeof user !== 'string' && user.roles.some(role => !roles.has(role))) reason ??= NO_SUCH_ROLE
     } else if (reason === null && name === 'rename-command' && !isSentinel) {
       if (commands.get(lowerCase(first)) === undefined) reason = 'Holdfast has no such command'
       else if (!commands.rename(first, rest[0]!)) reason = 'The new name is taken'

@@ -1,4 +1,5 @@
 /* The tools neither give a user the rights of another role of the same name, nor take a role for a user. */
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startServer } from '../../support/servers.ts'
@@ -40,4 +41,11 @@ test('holdfast user delete does not report that it has deleted a role', async ()
     code: 1,
     err: expect.stringContaining('ACL DELROLE'),
   })
+})
+
+test('holdfast check finds a role that a configuration names and does not declare', async () => {
+  const file = join(directory, 'roles.conf')
+  writeFileSync(file, 'user clerk role=later\nrole later +get\nuser guest role=none\n')
+  const { code, out } = await holdfast('check', file)
+  expect([code, out.match(/blocker: user \w+/g)]).toEqual([2, ['blocker: user guest']])
 })
