@@ -33,7 +33,7 @@ export function addAppliance(program: Command): void {
     .option(
       '--proxy-port <port>',
       "the proxy's port; 0 for none (default: as in the last run, else 10000 above --port; " +
-        '9999 for a new cluster)',
+        '9999 above for a new cluster)',
     )
     .option(
       '--shards <number>',

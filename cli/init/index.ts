@@ -31,7 +31,7 @@ export function addInit(program: Command): void {
     .option('-s, --sentinel-port <port>', `the sentinels' port (default: ${SENTINEL_PORT})`, wholeNumber)
     .option(
       '--proxy-port <port>',
-      "the proxies' port; 0 for none (default: 10000 above --port; 9999 for a new cluster)",
+      "the proxies' port; 0 for none (default: 10000 above --port; 9999 above for a new cluster)",
       wholeNumber,
     )
     .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
