@@ -11,7 +11,7 @@ const SUMMED = new RegExp(
   '^(used_memory|used_cpu|mem_(?!.*ratio|allocator)|total_(?!system)|instantaneous_|expired_[a-z]*keys|' +
     'evicted_|keyspace_|pubsub|tracking_|lazyfree|sync_|acl_access|maxmemory$|blocked_clients|' +
     'watching_clients|rejected_connections|rdb_changes|rdb_saves|aof_(current|base)_size|aof_rewrites|' +
-    'client_.*disconnections)',
+    'blessed_keys|client_.*disconnections)',
 )
 /** Fields that take the maximum. A client counts at each shard that it uses, so a sum would be too high. */
 const GREATEST = /^(connected_clients|loading|async_loading)$|_in_progress$/

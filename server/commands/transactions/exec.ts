@@ -25,7 +25,7 @@ export const exec = command<ServerContext>({
   complexity: 'The sum over the queued requests and the conditions.',
   syntax:
     'condition=[ifeq=IFEQ (key:string value)|ifne=IFNE (key:string value)|' +
-    'NX nx:string|XX xx:string]@9.2.0...',
+    "NX nx'key':string|XX xx'key':string]@9.2.0...",
   flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
   route: 'transaction',
   history: [['9.2.0', 'Takes conditions.']],

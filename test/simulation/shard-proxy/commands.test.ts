@@ -82,6 +82,7 @@ test('BLESS SCAN goes through all shards', () => {
     found.push(...keys)
   }
   expect(found.sort()).toEqual([A, C].sort())
+  expect(client.ask('INFO stats')).toContain('blessed_keys:2')
 })
 
 test('a client has one ID and one name at all shards', () => {
