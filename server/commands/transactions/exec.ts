@@ -50,9 +50,9 @@ export const exec = command<ServerContext>({
   },
 })
 
-/** Without any condition, the error is that of Redis. */
+/** Unless a condition has begun with its key, the error is that of Redis. */
 function malformed(args: Args): string {
-  const isCondition = ['IFEQ', 'IFNE', 'NX', 'XX'].some(word => args.is(1, word))
+  const isCondition = args.argc > 2 && ['IFEQ', 'IFNE', 'NX', 'XX'].some(word => args.is(1, word))
   return isCondition ? 'invalid check condition syntax' : wrongArity('exec')
 }
 
