@@ -88,7 +88,10 @@ const CASES: [string, ...string[]][] = [
   ],
   [`JSON.SET K $ {"b":"${A}","a":[1.5]}`, 'JSON.GET K', 'JSON.MGET K none $'],
   [`ARSET K 0 ${A} ${B}`, 'ARGET K 1', 'ARMGET K 1 0', 'ARGETRANGE K 0 3'],
-  [`TS.CREATE K;TS.MADD ${many(i => `K ${i + 1} ${i}`)}`, 'TS.RANGE K - +', 'TS.REVRANGE K - +'],
+  [
+    `TS.CREATE K;TS.MADD ${many(i => `K ${i + 1} ${i}`)}`,
+    ...['TS.RANGE K - +', 'TS.REVRANGE K - +', 'TS.NRANGE 1 K - +', 'TS.NREVRANGE 1 K - +', 'TS.READ K 0'],
+  ],
 ]
 
 test('each command with sources has a case', () => {
