@@ -33,7 +33,8 @@ const GROUPS: Record<string, [keys: string, requests?: string]> = {
   geo: ['zset zset-large', '| GEOSEARCHSTORE new zset-large FROMMEMBER a BYRADIUS 100 km COUNT 3 ANY'],
   hash: [
     'hash hash-large',
-    'HPEXPIRE hash 100 FIELDS 2 a 1 | HSETEX hash PX 3 FIELDS 1 b 1; HPERSIST hash FIELDS 1 a',
+    `HPEXPIRE hash 100 FIELDS 2 a 1; HIMPORT PREPARE p a b | HSETEX hash PX 3 FIELDS 1 b 1; HPERSIST hash FIELDS 1 a;
+    HIMPORT SET hash p 1 2`,
   ],
   generic: [
     'string list set set-large hash zset stream',
