@@ -261,8 +261,10 @@ export class Server {
   setLoading(loading: boolean): void {
     this.loading = loading
     this.keyspace.state.loading = loading
-    if (!loading) this.keyspace.state.streamEnds.loaded()
-    if (!loading) this.keyspace.state.seriesEnds.loaded()
+    if (!loading) {
+      this.keyspace.state.streamEnds.loaded()
+      this.keyspace.state.seriesEnds.loaded()
+    }
     this.authority.review()
   }
 

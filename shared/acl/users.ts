@@ -56,15 +56,16 @@ export class Users {
 
   /** Sorted by the bytes of their names. */
   all(): User[] {
-    return this.sorted().filter(({ isRole }) => !isRole)
+    return this.sorted(false)
   }
 
   roles(): User[] {
-    return this.sorted().filter(({ isRole }) => isRole)
+    return this.sorted(true)
   }
 
-  private sorted(): User[] {
-    return [...this.byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+  private sorted(areRoles: boolean): User[] {
+    const some = [...this.byName.values()].filter(({ isRole }) => isRole === areRoles)
+    return some.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
   /** The current users and roles, for comparison after a change. */

@@ -1,5 +1,5 @@
 /** The servers' command table, as far as routing needs it, and the slots of requests. */
-import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
+import { slotOfDatabase, slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { slotOfArgument, usesDatabase } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../shared/command/found-keys.ts'
@@ -52,7 +52,7 @@ export function databaseSlotOf(entry: CommandEntry | null, db: number): number |
 
 /** The slot of a key in the conditions of EXEC. */
 export function slotOfCondition(exec: Args, at: number, db: number): number {
-  return db === 0 ? slotOfArgument(exec, at) : slotOfDatabase(db)
+  return slotOfKey(db, exec.buf, exec.off[at]!, exec.len[at]!)
 }
 
 /**

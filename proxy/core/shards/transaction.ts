@@ -210,9 +210,11 @@ export class Transaction {
     const fits = this.weight <= taskMax(this.ctx.shards.host.budget) || entry?.route === 'transaction'
     if (fits) this.bytes += args.extent()
     const error = fits ? entry && this.objection(entry, args) : tooLarge('transaction')
-    if (error !== null) this.doom = ABORT
-    else if (entry?.name === 'exec') this.placeConditions(args)
-    if (error !== null) return { entry, args, own: refusal(this.ctx, error) }
+    if (error !== null) {
+      this.doom = ABORT
+      return { entry, args, own: refusal(this.ctx, error) }
+    }
+    if (entry?.name === 'exec') this.placeConditions(args)
     if (entry?.name.match(/^eval(_ro)?$/)) this.ctx.shards.scripts.noteEval(args)
     const isQueuedHere = this.isSpanning && entry !== null && !/^(multi|exec|discard)$/.test(entry.name)
     return { entry, args, own: isQueuedHere ? '+QUEUED\r\n' : null }

@@ -37,8 +37,7 @@ export class WholeTransaction implements Prelude {
     let bytes = 0
     for (let args = input.peek(); args !== null && requests.length < REQUESTS_MAX; args = input.peek()) {
       const entry = shards.routes.find(args)
-      const isInSlot = (at: number): boolean => slotOfCondition(args, at, state.db) === slot
-      if (entry?.name === 'exec' && slot >= 0 && conditionKeys(args)?.every(isInSlot)) {
+      if (entry?.name === 'exec' && slot >= 0 && staysInSlot(slot, args, state.db)) {
         requests.push(input.take())
         return new WholeTransaction(requests, slot)
       }
@@ -75,6 +74,11 @@ export class WholeTransaction implements Prelude {
   repliesWith(piece: Uint8Array): Uint8Array {
     return Buffer.concat([...this.calls.map(({ reply }) => reply), piece])
   }
+}
+
+/** Whether that EXEC is well-formed, and none of its conditions is in another slot. */
+function staysInSlot(slot: number, exec: Args, db: number): boolean {
+  return conditionKeys(exec)?.every(at => slotOfCondition(exec, at, db) === slot) === true
 }
 
 function isQueuedByKeys(entry: CommandEntry | null): entry is CommandEntry {
