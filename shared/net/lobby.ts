@@ -5,6 +5,11 @@
 import type { DescriptorLimit } from '../ports/network.ts'
 
 export const LOBBY_PLACES = 128
+/**
+ * The descriptors that guests leave free. A file gets the lowest free one, so without a margin it would take
+ * the one that was freed for the next connection.
+ */
+const MARGIN = 6
 
 interface Guest {
   readonly host: string | undefined
@@ -27,8 +32,7 @@ export class Lobby {
   enter(fd: number, host: string | undefined, evict: () => void): (() => void) | null {
     const { descriptors, guests } = this
     const isScarce = descriptors.scarce(fd)
-    // The next connection needs a descriptor too.
-    if (isScarce || guests.size >= LOBBY_PLACES || descriptors.exhausted()) this.makeRoom()
+    if (isScarce || guests.size >= LOBBY_PLACES || descriptors.exhausted(MARGIN)) this.makeRoom()
     if (isScarce) return null
     const guest = { host, evict }
     guests.add(guest)

@@ -62,8 +62,8 @@ export interface DescriptorLimit {
   readonly forPeers: number
   /** Whether a socket with this descriptor would take one of those that are kept for files. */
   scarce(fd: number): boolean
-  /** Whether the next socket would be `scarce`. */
-  exhausted(): boolean
+  /** Whether the next socket would be `scarce`, or within `margin` descriptors of that. */
+  exhausted(margin?: number): boolean
 }
 
 export interface Network {

@@ -100,12 +100,12 @@ export class Descriptors {
     return fd >= this.limit - SPARE - (probe ? 0 : this.forProbes)
   }
 
-  /** Whether the next socket would be `scarce`. */
-  exhausted(): boolean {
+  /** Whether the next socket would be `scarce`, or within `margin` descriptors of that. */
+  exhausted(margin = 0): boolean {
     try {
       const fd = openSync('/dev/null', 'r')
       closeSync(fd)
-      return this.scarce(fd)
+      return this.scarce(fd + margin)
     } catch (error) {
       return (error as NodeJS.ErrnoException).code === 'EMFILE'
     }

@@ -17,6 +17,8 @@ import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const serverMain = program('server')
+/** The spelling by which servers, sentinels and tools ask for a place beyond `maxclients`. */
+const PEER_PING = 'pING'
 
 let directory: string
 beforeAll(() => {
@@ -25,11 +27,11 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true }))
 
 /** Opens connections until one is refused with an error; returns them and the error. */
-async function fill(server: ServerProcess): Promise<{ clients: RawClient[]; refusal: unknown }> {
+async function fill(server: ServerProcess, ping = 'PING'): Promise<{ clients: RawClient[]; refusal: unknown }> {
   const clients: RawClient[] = []
   for (let i = 0; i < 1100; i++) {
     const client = await server.connect()
-    const reply = await client.send('PING').catch(error => ({ kind: 'error', text: String(error) }) as const)
+    const reply = await client.send(ping).catch(error => ({ kind: 'error', text: String(error) }) as const)
     if (reply.kind === 'error') {
       client.close()
       return { clients, refusal: reply.text }
@@ -44,7 +46,7 @@ describe('with few descriptors', () => {
     // I/O threads would take descriptors too.
     const args = ['--appendonly', 'yes', '--save', '3600 1', '--io-threads', '1']
     const server = await startHoldfast({ openFiles: 80, args })
-    // Node's own descriptors depend on the system: it has three more where the kernel allows io_uring.
+    // The room depends on the descriptors that the process inherits, and on those that Node opens.
     const reduced = /maximum open files is 80\. maxclients has been reduced to (\d+) to compensate for low/
     await expect.poll(() => server.output).toMatch(reduced)
     const room = Number(reduced.exec(server.output)![1])
@@ -57,12 +59,12 @@ describe('with few descriptors', () => {
     const ask = async (...words: string[]) => String(plain(await clients[0]!.send(...words)))
     const info = async (name: string) => new RegExp(`^${name}:(.*)\r$`, 'm').exec(await ask('INFO'))?.[1]
     expect(await info('rejected_connections')).toBe('1')
-    // More strangers than there are descriptors, and then as many peers as the reserve holds.
+    // More strangers than there are descriptors, and then as many peers as get in. The reserve has about
+    // eleven places, of which the server's own files may take some for a moment.
     for (let i = 0; i < 60; i++) clients.push(await server.connect())
-    for (let i = 0; i < 12; i++) {
-      clients.push(await server.connect())
-      expect(plain(await clients.at(-1)!.send('pING'))).toBe('PONG')
-    }
+    const peers = await fill(server, PEER_PING)
+    expect(peers.clients.length).toBeGreaterThanOrEqual(5)
+    clients.push(...peers.clients)
     await ask('SET', 'a', 'b')
     for (const [command, running, ok] of [
       ['BGSAVE', 'rdb_bgsave_in_progress', 'rdb_last_bgsave_status'],
@@ -82,6 +84,21 @@ describe('with few descriptors', () => {
     )
     expect(await ask('CONFIG', 'SET', 'maxclients', '10')).toBe('OK')
     expect(await ask('CONFIG', 'SET', 'maxclients', `${room}`)).toBe('OK')
+    for (const client of clients) client.close()
+  })
+
+  test('a crowd does not keep a peer out while a file takes the last free descriptor', async () => {
+    const server = await startHoldfast({ openFiles: 80, args: ['--io-threads', '1'] })
+    const { clients } = await fill(server)
+    const knock = async () => {
+      clients.push(await server.connect())
+      return plain(await clients.at(-1)!.send(PEER_PING))
+    }
+    for (let i = 0; i < 60; i++) clients.push(await server.connect())
+    expect(await knock()).toBe('PONG')
+    expect(plain(await clients[0]!.send('CONFIG', 'SET', 'appendonly', 'yes'))).toBe('OK')
+    await expect.poll(() => server.output).toContain('Creating AOF incr file')
+    expect(await knock()).toBe('PONG')
     for (const client of clients) client.close()
   })
 
