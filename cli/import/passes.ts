@@ -168,7 +168,9 @@ export async function reconcile(route: Route, definitions: Definitions, isFirst:
   if (isWatched) await sleep(QUIET_MS)
   await route.expectSteady()
   const lasting = await lastingKeys(route)
-  outcome.unseen = (lasting ?? (await keysOfPrimary(route))) - outcome.keys
+  // The keys that are hidden from the login may all have an expiry.
+  const all = lasting === null || (await route.hidesKeys()) ? await keysOfPrimary(route) : 0
+  outcome.unseen = Math.max(lasting ?? 0, all) - outcome.keys
   if (lasting !== null && outcome.faults.lines.length === 0)
     outcome.lacked = lasting - (await countKeys(route, route.target))
   await deleteLateStrays(route, before, outcome)
@@ -192,7 +194,7 @@ async function deleteLateStrays(route: Route, before: Info[], outcome: Outcome):
   }
 }
 
-/** Without INFO. On a primary a scan deletes the expired keys, so it has named all that are left. */
+/** On a primary a scan deletes the expired keys, so it should have named all that are left. */
 async function keysOfPrimary(route: Route): Promise<number> {
   const { source } = route
   const isPrimary = pairsIn(await source.probe(0, 'HELLO')).role === 'master'

@@ -68,9 +68,7 @@ export async function expectFit(route: Route): Promise<void> {
   const shard = source.shardOf(first, '')
   const refusal = errorIn(await source.ask(shard, first, 'SCAN', '0', 'COUNT', '1'))
   if (refusal !== null) throw new Mistake(sentence(`The source refused SCAN: ${brief(refusal)}`))
-  // Holdfast lists only the keys that the login may use, where Redis lists all and then refuses to read them.
-  const probe = sourceInfos[0]!.isOurs ? errorIn(await source.ask(shard, first, 'TYPE', '')) : null
-  if (probe?.startsWith('NOPERM No permissions to access a key'))
+  if (await route.hidesKeys())
     warn("The source's user may read only some keys. The others are neither listed nor compared.")
   for (const db of await route.databases(source))
     for (const side of [source, target]) await side.expectDatabase(db)

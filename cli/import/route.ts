@@ -73,6 +73,15 @@ export class Route implements Disposable {
     this.countsEntries = this.source.major >= 7 && this.target.major >= 7
   }
 
+  /** Holdfast lists only the keys that the login may use, where Redis lists all and refuses to read them. */
+  async hidesKeys(): Promise<boolean> {
+    const { source, origin } = this
+    if (!this.sourceInfos[0]!.isOurs) return false
+    const db = origin.db ?? 0
+    const refusal = errorIn(await source.ask(source.shardOf(db, ''), db, 'TYPE', ''))
+    return refusal?.startsWith('NOPERM No permissions to access a key') === true
+  }
+
   async apportion(infos: readonly Info[]): Promise<void> {
     const { source } = this
     const tellsSize = infos.every(info => !Number.isNaN(info.memory.used))

@@ -60,7 +60,7 @@ test('a user comes that is created while it follows, and both sides close idle c
   expect(await ask(target, 'CONFIG SET timeout 0', 'AUTH late a', 'GET k')).toBe('v')
 })
 
-test('a login that sees only its own keys at the source is warned of that', async () => {
+test('a login that sees only its own keys at the source is told that others are left out', async () => {
   const [source, target] = await Promise.all([startServer('holdfast'), startServer('holdfast')])
   await ask(
     source,
@@ -70,6 +70,10 @@ test('a login that sees only its own keys at the source is warned of that', asyn
   )
   const warning = 'may read only some keys'
   expect((await holdfast('import', at(source), at(target), '--dry-run')).err).not.toContain(warning)
-  expect((await holdfast('import', `redis://shop:a@${at(source)}`, at(target))).err).toContain(warning)
+  expect(await holdfast('import', `redis://shop:a@${at(source)}`, at(target))).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(warning),
+    out: expect.stringContaining('The source counts at least 1 key more than its SCAN names.'),
+  })
   expect(await ask(target, 'KEYS *')).toEqual(['shop:1'])
 })
