@@ -81,6 +81,12 @@ export class LocalAppliance {
     )
   }
 
+  /** Whether the address is that of a node that does not run. */
+  isDown(address: Address): boolean {
+    const node = this.nodeAt(address)
+    return node !== undefined && nodePid(node) === undefined
+  }
+
   /** Those for its servers and its sentinels. */
   get logins(): Login[] {
     const all = accessOf(this.plan.nodes)

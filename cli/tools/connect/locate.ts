@@ -1,5 +1,6 @@
 /** Finds the one server that a target means. It asks only the target, so an application's rights suffice. */
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import { addressIn, type Fields, hasFlag, parseRows } from '../../../shared/health/fields.ts'
 import type { LocalAppliance } from '../../appliance/local.ts'
 import { Connections } from '../../deployment/connections.ts'
@@ -13,6 +14,8 @@ import { Session } from './session.ts'
 import type { Target } from './target.ts'
 
 const LOOPBACK = '127.0.0.1'
+/** How long a tool waits for the successor of an appliance's dead primary. */
+const SUCCESSOR_MS = 10_000
 
 /** A server, and who named it: null if the user did. */
 export interface Located {
@@ -50,7 +53,7 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   if (first === undefined) {
     if (target.appliance?.isCluster)
       return { address: await localMember(target.appliance, target), through: null }
-    if (target.appliance !== undefined) return askForPrimary(target)
+    if (target.appliance !== undefined) return localPrimary(target.appliance, target)
     const local = await attempt(askForPrimary(target))
     const isLocal = !(local instanceof Mistake) && addressText(local.address).startsWith(`${LOOPBACK}:`)
     return isLocal ? local : { address: { host: LOOPBACK, port: SERVER_PORT }, through: null }
@@ -59,6 +62,14 @@ export async function locate(target: Target, direct = false): Promise<Located> {
   if (watcher === null) return { address: first, through: null }
   const through = choosePrimary([watcher], target)
   return { address: addressIn(through.row), through }
+}
+
+/** The sentinels name a primary that has just died until they have promoted a replica. */
+async function localPrimary(appliance: LocalAppliance, target: Target): Promise<Located> {
+  for (const deadline = performance.now() + SUCCESSOR_MS; ; await sleep(100)) {
+    const found = await askForPrimary(target)
+    if (!appliance.isDown(found.address) || performance.now() > deadline) return found
+  }
 }
 
 /** A primary of the appliance's cluster, if there is one. Some nodes may be down, or removed from it. */

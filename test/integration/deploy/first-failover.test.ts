@@ -1,8 +1,12 @@
 /* What the README promises: `holdfast up` with its defaults, and one connection to its URL through failovers. */
+import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
+import { LocalAppliance } from '../../../cli/appliance/local.ts'
+import { locate } from '../../../cli/tools/connect/locate.ts'
+import { bareTarget } from '../../../cli/tools/connect/target.ts'
 import { freePort, freePorts } from '../../support/free-port.ts'
-import { holdfast } from '../cli/tool.ts'
+import { directory, holdfast } from '../cli/tool.ts'
 import { untilHealthy, up } from './running-up.ts'
 
 test('a connection outlasts kill -9 of the primary and a planned failover, and each write counts once', async () => {
@@ -18,6 +22,11 @@ test('a connection outlasts kill -9 of the primary and a planned failover, and e
 
   const first = await primaryPid()
   process.kill(first, 'SIGKILL')
+  // A tool that looks for the primary at once is not given the dead one.
+  await expect.poll(() => said.out, { interval: 1 }).toContain('was killed')
+  const appliance = LocalAppliance.in(join(directory, 'data'))!
+  const { address } = await locate({ ...bareTarget([]), appliance })
+  expect(appliance.isDown(address)).toBe(false)
   await expect.poll(primaryPid).not.toBe(first)
   await untilHealthy()
 
