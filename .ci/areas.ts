@@ -92,6 +92,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
   ['{bundle/,cli/launch/,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
   ['{grafana,helm/holdfast/files}/', '**/grafana'],
-  ['{examples/,docs/applications.md}', 'integration/clients/examples'],
+  ['{examples/,docs/without-proxy.md}', 'integration/clients/examples'],
+  ['{README,docs/{getting-started,applications,runbook}}.md', 'integration/package/install'],
   ['{.ci/,vitest.config.ts}', 'unit/support/'],
 ]

@@ -13,10 +13,10 @@ test('the generated pages are fresh: else say `npm run docs`', () => {
   }
 })
 
-/** The headings of a page in the form that GitHub uses for links. */
+/** The headings of a page in the form that GitHub uses for links, and the anchors of sections that moved. */
 function anchors(page: string): string[] {
-  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
-    heading!
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.*)$|<a id="(.*?)">/gm)].map(([, heading, id]) =>
+    (heading ?? id)!
       .toLowerCase()
       .replace(/[^\w\- ]/g, '')
       .replaceAll(' ', '-'),

@@ -32,7 +32,7 @@ test('it runs the first example, returns after its death, and is left out if its
   const page = readFileSync(join(root, 'docs/applications.md'), 'utf8')
   const example = /```js\n(.*?)```/s.exec(page)![1]!.replace('redis://127.0.0.1:16379', url)
   expect(example).toContain(url)
-  const args = ['--input-type=module', '-e', `${example}redis.disconnect()`]
+  const args = ['--input-type=module', '-e', example]
   const visit = async () => (await promisify(execFile)(node, args, { cwd: root, env: {} })).stdout
 
   const { said } = await up('plain', await flags(port))

@@ -1,16 +1,14 @@
 /*
- * Types the commands of the README and of getting-started.md, in a project that has installed the package.
+ * Types the commands of the guides, in a project that has installed the package, and compares what they print.
  * They use the usual ports, so this program runs in a namespace, whose end also ends what they start.
  */
 import assert from 'node:assert'
 import { execSync, spawn, spawnSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { writeFileSync } from 'node:fs'
+import { follow, pageOf, stepsOf } from '../../support/guide.ts'
 
-function blocksOf(page: string): string[][] {
-  const text = readFileSync(join(import.meta.dirname, '../../..', page), 'utf8')
-  return [...text.matchAll(/```sh\n(.*?)\n```/gs)].map(([, block]) => block.split('\n'))
+function blockOf(page: string, language: string): string {
+  return new RegExp(`\`\`\`${language}\n(.*?)\n\`\`\``, 's').exec(pageOf(page))![1]!
 }
 
 function start(line: string, ready: RegExp): Promise<string> {
@@ -22,32 +20,46 @@ function start(line: string, ready: RegExp): Promise<string> {
   })
 }
 
-function type(line: string): string {
-  return spawnSync(line, { shell: true, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }).stdout
+/** Its output goes to a terminal, as a reader's does. Progress bars and warnings go to this program's stderr. */
+async function type(line: string): Promise<string> {
+  const args = ['-qec', `exec 2>&3; ${line}`, '/dev/null']
+  const env = { ...process.env, SHELL: '/bin/sh' }
+  return spawnSync('script', args, { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 2, 2] }).stdout
 }
 
 execSync('PATH=$PATH:/usr/sbin ip link set lo up')
-const [[, up]] = blocksOf('README.md')
-const [[set, kill, status, get], [server, sentinel], ...others] = blocksOf('docs/getting-started.md')
-assert.deepEqual(others, [])
+const [install, up, ...steps] = stepsOf('docs/getting-started.md')
+const down = steps.pop()!
+const inReadme = blockOf('README.md', 'sh').replace(/ +#.*/g, '')
+assert.equal(inReadme, `${install.command}\n${up.command}`)
 
-const table = await start(up, /stops everything/)
+const table = await follow(up, line => start(line, /stops everything/))
 assert.match(table, /redis:\/\/127.0.0.1:16379/)
 for (const verb of ['down', 'status'])
   assert(table.includes(`npx holdfast ${verb} --data '${process.cwd()}/data'`), table)
-assert.equal(type(set), 'OK\n')
-assert.equal(type(kill.replace(/ \d+/, ` ${/^primary +127.0.0.1:6379 +(\d+)/m.exec(table)[1]}`)), '')
-for (let looks = 0; !/primary +127.0.0.1:638[01]/.test(type(status)); await sleep(500))
-  assert(++looks < 100, 'No replica was promoted.')
-assert.equal(type(get), 'hello\n')
+const pidAt = (port: number) => Number(new RegExp(`^\\w+ +127.0.0.1:${port} +(\\d+)`, 'm').exec(table)![1])
+
+writeFileSync('visits.mjs', blockOf('docs/applications.md', 'js'))
+for (const step of [...steps, ...stepsOf('docs/applications.md')]) {
+  const triesMax = step.command.endsWith(' status') ? 100 : 1
+  await follow(step, line => type(line.replace(/^kill -9 \d+/, `kill -9 ${pidAt(6379)}`)), triesMax)
+}
+
+// The runbook's replica is frozen, because `up` would restart a dead one.
+const replica = /replica +127.0.0.1:(638[01])/.exec(await type('npx holdfast status'))![1]
+process.kill(pidAt(Number(replica)), 'SIGSTOP')
+for (const step of stepsOf('docs/runbook.md')) await follow(step, line => type(`npx ${line}`), 20)
+process.kill(pidAt(Number(replica)), 'SIGCONT')
+
 assert.equal(
-  type('mkdir elsewhere && cd elsewhere && ../node_modules/.bin/holdfast down'),
-  `No appliance is running in ${process.cwd()}/elsewhere/data; name another directory with --data.\n`,
+  await type('mkdir elsewhere && cd elsewhere && ../node_modules/.bin/holdfast down'),
+  `No appliance is running in ${process.cwd()}/elsewhere/data; name another directory with --data.\r\n`,
 )
-assert.equal(type('npx holdfast down'), 'Stopped.\n')
+await follow(down, type)
 
 writeFileSync('redis.conf', '')
 writeFileSync('sentinel.conf', 'sentinel monitor mymaster 127.0.0.1 7001 1\n')
+const [server, sentinel] = blockOf('docs/getting-started.md', 'sh').split('\n')
 await start(server, /Ready to accept/)
 await start(sentinel, /\+monitor/)
 process.exit(0)

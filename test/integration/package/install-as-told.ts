@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
+import { isShown, stepsOf } from '../../support/guide.ts'
 import { NPMS, project } from './npm-projects.ts'
 import { root } from './processes.ts'
 
@@ -17,7 +18,7 @@ export async function installAsTold(major) {
   expect(await here('npm', '--version')).toBe(NPMS[major])
   const [, command] = /```sh\n(.*)/.exec(readFileSync(join(root, 'README.md'), 'utf8'))
   const said = await here('sh', '-c', command.replace('/path/to/holdfast', '"$CLONE"'))
-  expect(said).toMatch(/^Building.*run: npx holdfast up$/s)
+  expect(said).toSatisfy(output => isShown(stepsOf('docs/getting-started.md')[0], output))
   // No link to our Node is among them.
   expect(readdirSync(join(cwd, 'node_modules/.bin'))).toEqual([
     'holdfast',

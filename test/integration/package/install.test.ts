@@ -19,6 +19,9 @@ test(
     expect(await here('npx', '--no', '--', 'holdfast-server', '-v')).toMatch(/^Redis server v=/)
     expect(await here('npx', '--no', '--', 'holdfast-sentinel', '-v')).toMatch(/^Redis \w+ v=/)
 
+    for (const name of ['vitest', 'ioredis', '@types']) {
+      symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
+    }
     await here('unshare', ...isolation, node, join(import.meta.dirname, 'first-steps.ts'))
 
     // It forgets to stop the appliance, and ends all the same.
@@ -29,9 +32,6 @@ test(
     expect(await here('node', '--input-type=module', '-e', script)).toBe('0 1')
     expect(await here('node', '-p', "typeof require('holdfast').startServer")).toBe('function')
 
-    for (const name of ['vitest', 'ioredis', '@types']) {
-      symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
-    }
     copyFileSync(join(root, 'examples/failover.test.ts'), join(cwd, 'failover.test.ts'))
     const tool = (name, ...args) => here(node, join(root, 'node_modules/.bin', name), ...args)
     await tool(

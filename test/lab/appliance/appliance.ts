@@ -8,7 +8,7 @@ import { fields } from './connection.ts'
 import { Daemon } from './daemon.ts'
 
 const masterName = 'mymaster'
-/** The ports of `holdfast up`, which the examples in docs/applications.md use. */
+/** The ports of `holdfast up`, which the examples in docs/without-proxy.md use. */
 const serverPort = 6379
 const firstSentinelPort = 26379
 

@@ -25,7 +25,7 @@ export const EXCUSES = {
   'primary without users': 'gets them back from the replicas that have kept running',
   'clocks apart': "needs the primaries' clocks to agree within 5 s.",
   evicted: 'Keys still expire and are evicted',
-  'damaged majority': 'or starts on damaged files | what only they had | it **stops** |',
+  'damaged majority': 'or starts on damaged files | what only they had; it **stops** |',
   rollback: 'writes that only one other member has can be lost while that member is away',
   'accepted loss': 'It loses only the writes that a majority has lost, and that no member has any more.',
   recovery: 'When every member is back with its own undamaged files, they go on with the latest data',
