@@ -26,6 +26,7 @@ import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
 import { isAbroad, primaryNotes, showingNote } from './last-primary.ts'
+import { log } from './log.ts'
 import { keepRecord } from './members/keeper.ts'
 import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
 import { resolvePodNames } from './pod-names.ts'
@@ -60,10 +61,6 @@ let agent: Agent | null = null
 function run(kind: Program, args: readonly string[]): Promise<void> {
   if (agent !== null) agent.hasStarted = true
   return become(kind, args)
-}
-
-function log(text: string): void {
-  console.log(`${process.pid}:K ${new Date().toISOString()} * ${text}`)
 }
 
 /** The server to follow; null when this pod is the primary. */

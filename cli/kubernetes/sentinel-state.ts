@@ -13,6 +13,7 @@ import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { readRecord } from '../../shared/replication/deployment.ts'
 import { samePeer } from './find-primary.ts'
+import { log } from './log.ts'
 import type { OwnPod, Pod } from './pod.ts'
 import { writeWithTwin } from './volume.ts'
 
@@ -102,9 +103,7 @@ function amendState(pod: Pod, lines: readonly string[]): void {
     writeState(pod, lines)
   } catch (error) {
     if (!isDiskFull(String(error))) throw error
-    console.log(
-      `${(error as Error).message}. Restart this pod when there is room, to update its saved state.`,
-    )
+    log(`${(error as Error).message}. Restart this pod when there is room, to update its saved state.`)
   }
 }
 

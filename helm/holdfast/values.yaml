@@ -17,7 +17,7 @@ clusterDomain: cluster.local
 listen: "* -::*"
 # -- Name under which the sentinels watch the primary, and by which clients ask for it.
 primaryName: mymaster
-# -- The format in which servers, sentinels and proxies log: `legacy` (that of Redis), `logfmt` or `json`.
+# -- The format in which all pods log: `legacy` (that of Redis), `logfmt` or `json`.
 logFormat: legacy
 # -- The `deployment-id`; empty: `<fullname>.<namespace>`. A release cannot change this.
 deploymentId: ""

@@ -25,6 +25,6 @@ export type TimestampFormat = (typeof TIMESTAMP_FORMATS)[number]
 
 /**
  * The role in a log line: M master, S slave, X sentinel, P proxy, C a process that is still starting (in
- * Redis also a forked child).
+ * Redis also a forked child), K the program of a Kubernetes pod.
  */
-export type RoleLetter = 'M' | 'S' | 'X' | 'P' | 'C'
+export type RoleLetter = 'M' | 'S' | 'X' | 'P' | 'C' | 'K'

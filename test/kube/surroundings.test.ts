@@ -1,4 +1,7 @@
-/* A release in zones, with a certificate for a week, whose pods start without the API and on a full volume. */
+/*
+ * A release in zones, with a certificate for a week and logs in JSON, whose pods start without the API and on
+ * a full volume.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Certificates } from '../support/certificates.ts'
 import { Applications } from './applications.ts'
@@ -6,7 +9,10 @@ import { kill, type Pod, run, shrinkVolume, until, whileApiIsOutOfReach } from '
 import { useRelease } from './release.ts'
 
 const ZONE = 'topology.kubernetes.io/zone'
-const release = useRelease('surroundings', { tls: { enabled: true, existingSecret: 'certificate' } })
+const release = useRelease('surroundings', {
+  tls: { enabled: true, existingSecret: 'certificate' },
+  logFormat: 'json',
+})
 const applications = new Applications(release)
 const certificates = new Certificates()
 const label = (node: number, text: string) =>
@@ -73,4 +79,10 @@ test('a server starts on a volume whose last byte another file has taken, and ca
     console.log(await until('status names the cause', status, text => /disk|space/.test(text)))
     await inPod('rm /data/other')
   })
+})
+
+test('every pod has logged nothing but JSON', async () => {
+  const lines = [...(await release.logs()).values()].flatMap(log => log.trim().split('\n'))
+  expect(lines.length).toBeGreaterThan(9)
+  expect(lines.filter(line => !/^\{.*\}$/.test(line))).toEqual([])
 })

@@ -113,6 +113,9 @@ env:
 {{- with .root -}}
 FULLNAME: {{ include "holdfast.fullname" . | quote }}
 RELEASE: {{ quote .Release.Name }}
+{{- if ne .Values.logFormat "legacy" }}
+LOG_FORMAT: {{ .Values.logFormat }}
+{{- end }}
 DEPLOYMENT_ID: {{ include "holdfast.deploymentId" . | quote }}
 {{ ternary "CLUSTER" "PRIMARY" .Values.cluster.enabled }}_SERVICE: {{ include "holdfast.entryHost" . }}:{{ include "holdfast.entryPort" . }}
 {{- if .Values.cluster.enabled }}

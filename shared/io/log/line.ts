@@ -13,6 +13,7 @@ const LOGFMT_ROLES: Record<RoleLetter, string> = {
   X: 'sentinel',
   P: 'proxy',
   C: 'starting',
+  K: 'pod',
 }
 
 export interface Line {

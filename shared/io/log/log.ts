@@ -22,6 +22,7 @@ const ROLE_WORDS: Record<RoleLetter, string> = {
   X: 'sentinel',
   P: 'proxy',
   C: 'starting',
+  K: 'pod',
 }
 
 type LevelName = keyof typeof LEVELS

@@ -1,4 +1,6 @@
 /* What the objects of the chart's proxy say. */
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { managed } from '../../support/kubernetes/manager.ts'
 import {
@@ -9,6 +11,7 @@ import {
   render,
   type Values,
 } from '../../support/kubernetes/manifest.ts'
+import { node } from '../../support/programs.ts'
 
 const secure: Values = { ...knownSecrets, 'tls.enabled': true }
 const manifest = render(
@@ -109,4 +112,19 @@ test('one value sets the format of the logs of servers, sentinels and proxies', 
     'holdfast-sentinel',
     'holdfast-server',
   ])
+})
+
+test("that value also reaches the lines of each pod's own program", () => {
+  const pods = render({ logFormat: 'json' }).filter(({ kind }) => /^(StatefulSet|Deployment)$/.test(kind))
+  const formats = pods.map(({ spec }) =>
+    spec.template.spec.containers[0].env.find(({ name }) => name === 'HOLDFAST_LOG_FORMAT'),
+  )
+  expect(formats.map(each => each?.value)).toEqual(['json', 'json', 'json', 'json'])
+
+  const main = join(import.meta.dirname, '../../../dist/kubernetes/main.js')
+  const env = { HOLDFAST_LOG_FORMAT: 'json' }
+  expect(JSON.parse(spawnSync(node, [main, 'manager'], { env, encoding: 'utf8' }).stdout)).toMatchObject({
+    role: 'pod',
+    message: expect.stringContaining('This pod cannot start'),
+  })
 })
