@@ -91,10 +91,12 @@ function whyNoSentinel(seeds: readonly Seed[], target: Target): Mistake {
   const failures = seeds.map(({ failure }) => failure!)
   const telling =
     failures.find(why => why instanceof NotASentinel) ??
-    failures.find(({ message }) => !message.startsWith('Cannot connect'))
+    failures.find(({ message }) => !/^Cannot connect|did not answer within/.test(message))
   if (telling !== undefined || seeds.length === 1) return telling ?? failures[0]!
-  if (target.addresses.length > 0) return new Mistake(failures.map(({ message }) => message).join(' '))
-  if (!isGuess(target)) return failures[0]!
+  if (!isGuess(target)) {
+    const reasons = failures.map(({ message }) => message).join(' ')
+    return new Mistake(`${reasons} Start a sentinel, or let this machine reach one.`)
+  }
   const ways = 'name one, or an appliance with --data, or run "holdfast up"'
   return new Mistake(`No sentinel answers at ${addressText(seeds[0]!.address)}; ${ways}.`)
 }

@@ -12,7 +12,7 @@ const warning = (...[cause, remedy, alert]: Texts): Row => ({
 const critical = (...texts: Texts): Row => ({ ...warning(...texts), severity: 'critical' })
 const stop = (...texts: Texts): Row => ({ ...critical(...texts), writes: 'refused' })
 
-const START_OR_REACH = 'Start it. If it is running, it hangs or cannot be reached.'
+const START_OR_REACH = 'Start it. If it is already running, it is hung or unreachable.'
 const MORE_ROOM =
   'Close idle connections, or restart it with a higher limit on open files and no maxclients of its own.'
 const NETWORK = 'Check the network and the passwords between them.'

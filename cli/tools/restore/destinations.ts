@@ -58,7 +58,7 @@ export class Destinations implements Disposable {
       const source = isWhole ? 'backup' : 'file'
       const some = isWhole ? ', and --match or --only-db some of those' : ''
       const merge = keepsExisting(flags)
-        ? 'keeps them and adds the others'
+        ? `keeps them and adds the ${source}'s other keys`
         : `overwrites those that the ${source} has${some}`
       const ways = `${replace}--merge ${merge}`
       throw new Mistake(`${destination.session.where} holds ${holdings}; ${ways}.`)

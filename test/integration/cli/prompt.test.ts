@@ -155,6 +155,7 @@ test('what is not a server gets a sentence, in time', async () => {
   const said = await Promise.all([
     mistake('cli', '-p', await freePort(), 'ping'),
     mistake('status', await listen(''), '-t', '0.2'),
+    mistake('status', `${await listen('')},${await listen('')}`, '-t', '0.2'),
     mistake('status', web),
     mistake('cli', '-u', web, 'ping'),
     mistake('status', await listen('-ERR \x1b[2J\r\n')),
@@ -162,6 +163,7 @@ test('what is not a server gets a sentence, in time', async () => {
   const hints = [
     'Connection refused',
     'within 0.2 s',
+    'within 0.2 s. Start a sentinel',
     'Redis protocol',
     'Redis protocol',
     String.raw`ERR \x1b[2J`,
