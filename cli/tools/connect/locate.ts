@@ -1,12 +1,12 @@
 /** Finds the one server that a target means. It asks only the target, so an application's rights suffice. */
 
-import { setTimeout as sleep } from 'node:timers/promises'
 import { addressIn, type Fields, hasFlag, parseRows } from '../../../shared/health/fields.ts'
 import type { LocalAppliance } from '../../appliance/local.ts'
 import { Connections } from '../../deployment/connections.ts'
 import { readClusterInfo } from '../../deployment/info.ts'
 import { askSeeds, onlyName, primariesAt, type Seed } from '../../deployment/seeds.ts'
 import { beforeShards, infoOfProxy } from '../../deployment/shard-proxies.ts'
+import { nowMs, sleep } from '../../io/ports.ts'
 import { Mistake } from '../../mistake.ts'
 import { attempt } from '../failure.ts'
 import { type Address, addressText, SERVER_PORT } from './address.ts'
@@ -66,9 +66,9 @@ export async function locate(target: Target, direct = false): Promise<Located> {
 
 /** The sentinels name a primary that has just died until they have promoted a replica. */
 async function localPrimary(appliance: LocalAppliance, target: Target): Promise<Located> {
-  for (const deadline = performance.now() + SUCCESSOR_MS; ; await sleep(100)) {
+  for (const deadline = nowMs() + SUCCESSOR_MS; ; await sleep(100)) {
     const found = await askForPrimary(target)
-    if (!appliance.isDown(found.address) || performance.now() > deadline) return found
+    if (!appliance.isDown(found.address) || nowMs() > deadline) return found
   }
 }
 

@@ -27,7 +27,10 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true }))
 
 /** Opens connections until one is refused with an error; returns them and the error. */
-async function fill(server: ServerProcess, ping = 'PING'): Promise<{ clients: RawClient[]; refusal: unknown }> {
+async function fill(
+  server: ServerProcess,
+  ping = 'PING',
+): Promise<{ clients: RawClient[]; refusal: unknown }> {
   const clients: RawClient[] = []
   for (let i = 0; i < 1100; i++) {
     const client = await server.connect()
