@@ -1,5 +1,11 @@
 /** Loads a snapshot of a shard, and runs the log that follows it. */
-import { contentOf, partName, type SnapshotContent, snapshotName } from '../../server/backup/layout.ts'
+import {
+  contentOf,
+  databasesAfter,
+  partName,
+  type SnapshotContent,
+  snapshotName,
+} from '../../server/backup/layout.ts'
 import type { Engine } from '../../server/engine/engine.ts'
 import type { Server } from '../../server/engine/server.ts'
 import type { Database } from '../../server/keyspace/database.ts'
@@ -83,7 +89,7 @@ export class Replay {
     const content = contentOf(bytes)
     // Each part has had its checksum compared.
     const directives = {
-      databases: String(content.databases),
+      databases: String(databasesAfter(content)),
       'propagation-error-behavior': 'panic',
       rdbchecksum: 'no',
     }

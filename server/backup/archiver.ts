@@ -19,6 +19,7 @@ import { type HeldMark, SEGMENT_BYTES } from './held-log.ts'
 import { Lane } from './lane.ts'
 import {
   contentOf,
+  databasesAfter,
   partName,
   type SnapshotContent,
   type StoredSnapshot,
@@ -166,12 +167,13 @@ export class Archiver {
     }
     try {
       if (snapshot === undefined) throw new StoreError('The last snapshot is not in the store', true)
-      const { databases, renamed } = contentOf(
-        yield* lane.ask('get', `${this.shard}/${snapshotName(snapshot)}`),
+      const content = contentOf(yield* lane.ask('get', `${this.shard}/${snapshotName(snapshot)}`))
+      const hasDatabases = this.server.keyspace.databases.length <= databasesAfter(content)
+      if (hasDatabases && `${content.renamed}` === `${this.renamed()}`) return snapshot
+      throw new StoreError(
+        'The last snapshot was taken with fewer databases or other names of commands',
+        true,
       )
-      if (databases === this.server.keyspace.databases.length && `${renamed}` === `${this.renamed()}`)
-        return snapshot
-      throw new StoreError('The last snapshot was taken with other databases or names of commands', true)
     } catch (error) {
       if (!(error instanceof StoreError && error.isUnreadable)) throw error
       this.server.logger.warning(`Backup: ${error.message}. Taking a new snapshot.`)

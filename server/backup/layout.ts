@@ -77,6 +77,14 @@ export interface SnapshotContent {
   readonly renamed: readonly (readonly string[])[]
 }
 
+/**
+ * The number of databases that the log after a snapshot may use. It is never below the default, because the
+ * cluster nodes of earlier releases have one database, and their log must go on after an upgrade.
+ */
+export function databasesAfter({ databases }: SnapshotContent): number {
+  return Math.max(16, databases)
+}
+
 export function contentOf(object: Uint8Array): SnapshotContent {
   return JSON.parse(Buffer.from(object).toString())
 }

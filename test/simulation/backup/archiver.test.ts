@@ -371,6 +371,19 @@ test('an archiver with more databases takes a new snapshot', async () => {
   expect((await restored(world)).keys).toBe(1)
 })
 
+test("the log goes on from a snapshot with one database, as that of an earlier release's cluster", async () => {
+  const { trio, world, servers, store, count } = archiving('databases 1', 1)
+  const next = trio.add('databases 16')
+  count(servers[0], 3000)
+  trio.ask(servers[0], 'FAILOVER')
+  world.run(500)
+  servers[0].kill()
+  const client = trio.connect(next)
+  for (const line of ['SELECT 15', 'SET a 1', 'MOVE a 0']) client.ask(line)
+  world.run(8000)
+  expect([store.names('/snapshots/').length, (await restored(world)).keys]).toEqual([1, 2])
+})
+
 test('a clock that is a year ahead for a moment deletes no history', async () => {
   const { servers, count, counted } = archiving('backup-snapshot-interval 5s', 1)
   count(servers[0], 10_000)
