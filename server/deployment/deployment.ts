@@ -307,6 +307,14 @@ export class Deployment implements Roster {
 
   // For quorum writes ---------------------------------------------------------------------------------------
 
+  get locatedVoters(): readonly Member[] {
+    const { members } = tracked(this.record!, this.present)
+    return this.voters!.map(voter => {
+      const { host, port } = members.find(({ id }) => id === voter.id) ?? voter
+      return { id: voter.id, host, port }
+    })
+  }
+
   get hasFoundedData(): boolean {
     const { divergence, skippedKeys } = this.server
     const { site } = this.quorum.memberState

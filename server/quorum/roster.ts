@@ -7,6 +7,8 @@ export interface Roster {
   readonly id: string
   /** Null without a record. */
   readonly voters: readonly Member[] | null
+  /** The voters at their present addresses, which the record gets only when the primary serves. */
+  readonly locatedVoters: readonly Member[]
   /** Whether the data is undamaged, and has at least the log entry that founded the deployment. */
   readonly hasFoundedData: boolean
   /** A leader of our deployment has called this server, which has no sync set. */
@@ -22,6 +24,7 @@ export interface Roster {
 export const NO_ROSTER: Roster = {
   id: '',
   voters: null,
+  locatedVoters: [],
   hasFoundedData: false,
   calledBy() {},
   obstacle: () => null,
