@@ -76,11 +76,16 @@ export async function giveId(op: Operation, seen: Member, id: string): Promise<v
   else await askAndSave(op, seen, 'CONFIG', 'SET', 'deployment-id', id)
 }
 
-/** A sync set passes its mode on. Without one, a server's own mode would count once it is promoted. */
+/**
+ * A server's own mode counts when it is promoted without a sync set: where quorum writes are off, and after
+ * the loss of all data. A sync set passes its mode on, but not into the configuration file.
+ */
 export async function giveMode(op: Operation, server: Member, primary: Member): Promise<void> {
-  if (primary.info!.quorumMode !== 'no' || (server.info?.quorumMode ?? 'no') === 'no') return
-  const failure = await attempt(askAndSave(op, server, 'CONFIG', 'SET', 'quorum-writes', 'no'))
-  if (failure !== undefined)
+  const mode = primary.info!.quorumMode
+  const own = server.info?.quorumMode ?? null
+  if (mode === null || own === null || (mode === 'no' && own === 'no')) return
+  const failure = await attempt(askAndSave(op, server, 'CONFIG', 'SET', 'quorum-writes', mode))
+  if (failure !== undefined && mode === 'no')
     op.warn(`Put "quorum-writes no" into the file of ${nameOf(server)}, or its promotion changes the mode.`)
 }
 
