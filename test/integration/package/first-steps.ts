@@ -41,8 +41,10 @@ const pidAt = (port: number) => Number(new RegExp(`^\\w+ +127.0.0.1:${port} +(\\
 
 writeFileSync('visits.mjs', blockOf('docs/applications.md', 'js'))
 for (const step of [...steps, ...stepsOf('docs/applications.md')]) {
-  const triesMax = step.command.endsWith(' status') ? 100 : 1
-  await follow(step, line => type(line.replace(/^kill -9 \d+/, `kill -9 ${pidAt(6379)}`)), triesMax)
+  const isStatus = step.command.endsWith(' status')
+  const run = (line: string) => type(line.replace(/^kill -9 \d+/, `kill -9 ${pidAt(6379)}`))
+  const output = await follow(step, run, isStatus ? 100 : 1)
+  if (isStatus) assert.match(output, /primary +127.0.0.1:638[01]/, 'No replica was promoted.')
 }
 
 // The runbook's replica is frozen, because `up` would restart a dead one.

@@ -19,6 +19,7 @@ export async function installAsTold(major) {
   const [, command] = /```sh\n(.*)/.exec(readFileSync(join(root, 'README.md'), 'utf8'))
   const said = await here('sh', '-c', command.replace('/path/to/holdfast', '"$CLONE"'))
   expect(said).toSatisfy(output => isShown(stepsOf('docs/getting-started.md')[0], output))
+  expect(said).toMatch(/^Building.*run: npx holdfast up$/s)
   // No link to our Node is among them.
   expect(readdirSync(join(cwd, 'node_modules/.bin'))).toEqual([
     'holdfast',
