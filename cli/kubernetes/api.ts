@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { trim } from '../../shared/bytes/ascii.ts'
-import { required } from './pod.ts'
+import { required, requiredNumber } from './pod.ts'
 
 /** A server that takes no connection is given up soon, because the next attempt may reach another. */
 const CONNECT_WITHIN_MS = 3000
@@ -25,14 +25,14 @@ export function nullIfMissing(error: Error): null {
 
 /** Its methods reject with an error that begins with the status (`404 ...`) if there was one. */
 export class Api {
+  readonly host: string
+  readonly port: number
   private readonly directory: string
-  private readonly host: string
-  private readonly port: string
 
   constructor(env: NodeJS.ProcessEnv) {
     this.directory = required(env, 'HOLDFAST_SERVICE_ACCOUNT')
     this.host = required(env, 'KUBERNETES_SERVICE_HOST')
-    this.port = required(env, 'KUBERNETES_SERVICE_PORT')
+    this.port = requiredNumber(env, 'KUBERNETES_SERVICE_PORT')
   }
 
   /** Resolves with the text of the reply. The body of a PATCH is a merge patch. */

@@ -21,8 +21,13 @@ export class Misses {
   /** Only of those that have been reached: a network policy may keep the proxies apart. */
   private counts = new Map<string, number>()
 
-  /** Returns the pods that count as dead. */
-  note(reached: ReadonlyMap<string, boolean>): string[] {
+  /**
+   * Returns the pods that count as dead. A look counts only if this proxy is connected to the cluster itself.
+   * Otherwise it would evict the healthy proxies at the moment when its own network returns.
+   */
+  async note(reached: ReadonlyMap<string, boolean>, isConnected: () => Promise<boolean>): Promise<string[]> {
+    const hasMissed = [...reached].some(([pod, isReached]) => !isReached && this.counts.has(pod))
+    if (hasMissed && !(await isConnected())) return []
     const counts = [...reached].flatMap(([pod, isReached]): [string, number][] => {
       const before = this.counts.get(pod)
       return isReached ? [[pod, 0]] : before === undefined ? [] : [[pod, before + 1]]
@@ -40,19 +45,20 @@ export async function watchOtherProxies(
   const [api, misses] = [new Api(env), new Misses()]
   const service = new URL(required(env, 'HOLDFAST_ANNOUNCE_URL')).hostname
   const port = requiredNumber(env, 'HOLDFAST_PROBE_PORT')
-  const reachesServer = async (): Promise<boolean> => {
+  // A server alone proves little, because it may be on this proxy's node.
+  const isConnected = async (): Promise<boolean> => {
     const servers = endpoints.of(endpoints.services[0]!) ?? []
     const port = requiredNumber(env, 'HOLDFAST_SERVER_PORT')
-    return (await Promise.all(servers.map(({ address }) => isReached(address, port)))).includes(true)
+    return (await reachesAny(servers, port)) && isReached(api.host, api.port)
   }
   for (let told = ''; ; ) {
     const pause = sleep(LOOK_EVERY_MS, undefined, { ref: false })
     const all = endpoints.of(service)?.filter(({ isReady }) => isReady) ?? []
     const others = all.filter(({ pod }) => pod !== env.POD_NAME)
     const looks = others.map(async ({ pod, address }) => [pod, await isReached(address, port)] as const)
-    const [dead] = misses.note(new Map(await Promise.all(looks)))
-    // This proxy must be in the Service, and must not be the one that is cut off.
-    if (dead !== undefined && others.length < all.length && (await reachesServer())) {
+    const [dead] = await misses.note(new Map(await Promise.all(looks)), isConnected)
+    // This proxy must be in the Service itself.
+    if (dead !== undefined && others.length < all.length) {
       const line = await api.evict(required(env, 'POD_NAMESPACE'), dead).then(
         () => `The proxy ${dead} cannot be reached, and is evicted`,
         (error: Error) => `The proxy ${dead} cannot be reached, nor evicted: ${error.message}`,
@@ -61,6 +67,13 @@ export async function watchOtherProxies(
     }
     await pause
   }
+}
+
+/** Does not wait for those that are silent, such as the server on a dead node. */
+function reachesAny(pods: readonly { address: string }[], port: number): Promise<boolean> {
+  const reach = async ({ address }: { address: string }): Promise<boolean> =>
+    (await isReached(address, port)) || Promise.reject(new Error(`${address} is silent`))
+  return Promise.any(pods.map(reach)).catch(() => false)
 }
 
 /** The kernel answers for a process that is busy or gone, so only a lost node or network fails. */

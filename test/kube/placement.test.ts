@@ -47,7 +47,7 @@ describe.each(['helm', 'manifests'] as const)('by %s', route => {
   })
 
   test('a proxy leaves the Service before Kubernetes has noticed the death of its node', async () => {
-    const [dead] = await release.pods('proxy')
+    const [dead, healthy] = await release.pods('proxy')
     const nodeState = () => release.kubectl(`get node ${dead!.node} --no-headers`)
     await applications.through('node of a proxy cut off', 'nothing lost', () =>
       whileCutOff(dead!.node, async () => {
@@ -57,6 +57,11 @@ describe.each(['helm', 'manifests'] as const)('by %s', route => {
         await applications.writeMore()
       }),
     )
+    // The proxy that was cut off has not evicted the other one on its return.
+    const names = async () => (await release.pods('proxy')).map(({ name }) => name)
+    await until('it has ended', names, all => !all.includes(dead!.name))
+    expect(await endpointsOf(release.namespace, 'holdfast-proxy')).toContain(healthy!.name)
+    expect(await nodesOf('proxy')).toBe(2)
   })
 
   if (route === 'manifests')

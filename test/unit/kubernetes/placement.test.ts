@@ -41,16 +41,24 @@ describe('pods that prefer to be apart', () => {
   })
 })
 
+// It is reached (+), missed (-), missed by a proxy that is itself cut off (x), or not listed ( ).
 test.each([
   ['+----', true],
   ['+---', false],
   ['+---+---', false],
   ['--------', false],
   ['+-- ----', false],
-])('a proxy that was reached (+), missed (-) or not listed ( ) as in "%s" is dead: %s', (looks, isDead) => {
+  ['+xxxxxx-+', false],
+  ['+----x', true],
+  ['+--x-x-', true],
+])('after the looks "%s", a proxy is dead: %s', async (looks, isDead) => {
   const misses = new Misses()
-  const noted = [...looks].map(look => misses.note(new Map(look === ' ' ? [] : [['proxy', look === '+']])))
-  expect(noted.flat()).toEqual(isDead ? ['proxy'] : [])
+  const dead = []
+  for (const look of looks) {
+    const reached = new Map(look === ' ' ? [] : [['proxy', look === '+']])
+    dead.push(...(await misses.note(reached, async () => look !== 'x')))
+  }
+  expect(dead).toEqual(isDead ? ['proxy'] : [])
 })
 
 test.each([
