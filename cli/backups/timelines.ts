@@ -57,7 +57,7 @@ export class Timelines {
    * last longest, and of those the youngest. A `rival` has gone on beside it, and may be the right one.
    */
   at(timeMs: number, excluded: ReadonlySet<Segment>): { segment?: Segment; rival?: Segment | undefined } {
-    const youngestFirst = [...this.timelines.values()].sort((a, b) => b[0]!.firstMs - a[0]!.firstMs)
+    const youngestFirst = this.youngestFirst()
     const reach = new Map(this.preferred.map(timeline => [timeline, CERTAIN]))
     for (const segments of youngestFirst) {
       const { timeline, parent } = segments[0]!
@@ -79,6 +79,25 @@ export class Timelines {
       )
     }
     return { segment, rival: reachOf(segment) === CERTAIN ? undefined : others.find(isRival) }
+  }
+
+  /**
+   * The segments of each timeline. One is younger than its parent even if its first stored mark is earlier:
+   * the clocks may differ, or the replaced primary may have begun to archive only after the failover.
+   */
+  private youngestFirst(): Segment[][] {
+    const began = new Map<string, number>()
+    const beganMs = (timeline: string): number => {
+      const first = this.of(timeline)[0]
+      if (first === undefined) return 0
+      if (!began.has(timeline)) {
+        // We set it before the recursion, because a segment may have its own timeline as the parent.
+        began.set(timeline, 0)
+        began.set(timeline, Math.max(first.firstMs, beganMs(first.parent) + 1))
+      }
+      return began.get(timeline)!
+    }
+    return [...this.timelines].sort(([a], [b]) => beganMs(b) - beganMs(a)).map(([, segments]) => segments)
   }
 
   /** The segments after that time before which there is none. */
