@@ -15,7 +15,7 @@ import {
   primaryOf,
   type Shard,
 } from '../deployment/model.ts'
-import { askAndSave, replicate } from '../operation/directives.ts'
+import { askAndSave, replicate, saveOrWarn } from '../operation/directives.ts'
 import type { Operation } from '../operation/operation.ts'
 import { nameOf, Refusal, silenceOf, troubleOf } from '../operation/refusal.ts'
 import { addressText } from '../tools/connect/address.ts'
@@ -84,9 +84,8 @@ export async function giveMode(op: Operation, server: Member, primary: Member): 
   const mode = primary.info!.quorumMode
   const own = server.info?.quorumMode ?? null
   if (mode === null || own === null || (mode === 'no' && own === 'no')) return
-  const failure = await attempt(askAndSave(op, server, 'CONFIG', 'SET', 'quorum-writes', mode))
-  if (failure !== undefined && mode === 'no')
-    op.warn(`Put "quorum-writes no" into the file of ${nameOf(server)}, or its promotion changes the mode.`)
+  const setting = op.ask(server, 'CONFIG', 'SET', 'quorum-writes', mode)
+  await saveOrWarn(op, server, `quorum-writes ${mode}`, setting)
 }
 
 /** Null when the server follows the primary itself, and closely; else what is still missing. */

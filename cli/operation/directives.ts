@@ -1,7 +1,7 @@
 /** A server's configuration, for jobs. Operators rename CONFIG and REPLICAOF away, or deny them to a user. */
 import { type Fields, parsePairs } from '../../shared/health/fields.ts'
 import type { Contact, Member, Place } from '../deployment/model.ts'
-import type { Mistake } from '../mistake.ts'
+import { Mistake } from '../mistake.ts'
 import { Session } from '../tools/connect/session.ts'
 import { bareTarget, login } from '../tools/connect/target.ts'
 import { attempt } from '../tools/failure.ts'
@@ -34,6 +34,22 @@ export async function askAndSave(
   await op.ask(server, ...words)
   // It may have no file.
   await attempt(op.ask(server, 'CONFIG', 'REWRITE'))
+}
+
+/**
+ * Saves a directive that must outlast a restart, once `setting` has set it. If either fails, it warns and
+ * returns false.
+ */
+export async function saveOrWarn(
+  op: Operation,
+  server: Member,
+  line: string,
+  setting: Promise<unknown>,
+): Promise<boolean> {
+  const saved = await attempt(setting.then(() => op.ask(server, 'CONFIG', 'REWRITE')))
+  if (!(saved instanceof Mistake)) return true
+  op.warnOnce(`${saved.message} Put "${line}" into the configuration of ${server.where}.`)
+  return false
 }
 
 /** The sentinels need SLAVEOF, so that name is left where the other is gone. */

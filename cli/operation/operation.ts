@@ -64,6 +64,7 @@ export class Operation extends Patience {
   readonly warn: (line: string) => void
   /** Whether there has been anything to do. */
   hasPlanned = false
+  private readonly warned = new Set<string>()
   private readonly orders = new Map<string, number>()
 
   constructor(connections: Connections, options: OperationOptions) {
@@ -77,6 +78,12 @@ export class Operation extends Patience {
 
   get target(): Target {
     return this.connections.target
+  }
+
+  /** For a step that `carryOut` may take again and again. */
+  warnOnce(line: string): void {
+    if (!this.warned.has(line)) this.warn(line)
+    this.warned.add(line)
   }
 
   /** For a job inside of this one, over the same connections. */

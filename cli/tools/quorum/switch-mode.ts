@@ -8,14 +8,14 @@ import { isFedBy, type Server, type Shard } from '../../deployment/model.ts'
 import { loadingOf, refuseOutdated } from '../../members/enlist.ts'
 import { Mistake } from '../../mistake.ts'
 import { runJob } from '../../operation/command.ts'
-import { refuseWithoutConfig } from '../../operation/directives.ts'
+import { refuseWithoutConfig, saveOrWarn } from '../../operation/directives.ts'
 import type { JobFlags } from '../../operation/flags.ts'
 import type { Operation } from '../../operation/operation.ts'
 import { WAIT_SECONDS } from '../../operation/patience.ts'
 import { expectOwnPrimary } from '../../site/refusal.ts'
 import { Declined } from '../connect/questioner.ts'
 import { readCertainTarget, readTarget } from '../connect/target.ts'
-import { attempt, exitCodes, sentence } from '../failure.ts'
+import { exitCodes, sentence } from '../failure.ts'
 import { print } from '../output.ts'
 
 export async function quorumWrites(
@@ -56,10 +56,7 @@ export async function switchMode(op: Operation, mode: string): Promise<boolean> 
   const save = async (): Promise<void> => {
     for (const server of servers.filter(each => !lacksMode(each))) {
       const set = server === primary ? Promise.resolve() : setMode(op, server, mode)
-      const saved = await attempt(set.then(() => op.ask(server, 'CONFIG', 'REWRITE')))
-      if (!(saved instanceof Mistake)) continue
-      op.warn(`${saved.message} Put "quorum-writes ${mode}" into the configuration of ${server.where}.`)
-      complete = false
+      if (!(await saveOrWarn(op, server, `quorum-writes ${mode}`, set))) complete = false
     }
   }
   await op.perform([

@@ -58,6 +58,10 @@ export class Machine extends Host {
     this.disk.install(PROCESS.configFile, lines.join('\n'))
   }
 
+  get configText(): string {
+    return this.disk.text(PROCESS.configFile.slice(1))
+  }
+
   boot(): void {
     const life = this.beginLife()
     life.atEnd.add(() => {
