@@ -43,7 +43,7 @@ class SimulatedUnit implements Unit {
 
   get config(): string {
     const { machine } = this
-    if (machine instanceof Machine) return machine.disk.text(PROCESS.configFile.slice(1))
+    if (machine instanceof Machine) return machine.configText
     return machine instanceof SentinelMachine ? machine.file : machine.config
   }
 

@@ -3,7 +3,6 @@
 import { expect, test } from 'vitest'
 import { Owners } from '../../../cli/backups/owners.ts'
 import { LATEST } from '../../../cli/backups/times.ts'
-import { PROCESS } from '../world/host.ts'
 import { deployment } from './deployment.ts'
 
 /** The replica has archived to `branch` for a few seconds, beside its former primary. */
@@ -24,7 +23,7 @@ test.each(['attached again', 'switched off'])('a wipe keeps the history if it wa
   churn(75)
   const stopMs = world.time.now - 2000
   for (const server of servers) {
-    const config = server.disk.text(PROCESS.configFile.slice(1))
+    const config = server.configText
     if (server.node) server.kill()
     server.replaceDisk(config)
   }

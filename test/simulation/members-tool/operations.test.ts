@@ -57,7 +57,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     it.kill(3)
     it.start(4, 3)
     const moved = it.servers.get(4)
-    const config = moved.disk.text(PROCESS.configFile.slice(1))
+    const config = moved.configText
     moved.kill()
     moved.disk = it.servers.get(3).disk
     moved.disk.install(PROCESS.configFile, config)

@@ -18,8 +18,7 @@ function expectAsynchronous(it: Pair, server: Machine): void {
 }
 
 function bootWithout(server: Machine): void {
-  const { disk } = server
-  disk.install(PROCESS.configFile, `${disk.text(PROCESS.configFile.slice(1))}\nquorum-writes no\n`)
+  server.disk.install(PROCESS.configFile, `${server.configText}\nquorum-writes no\n`)
   server.boot()
 }
 

@@ -5,7 +5,6 @@ import { USUAL } from '../../../cli/appliance/wording.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
 import { FAMILIES, runPlan } from '../scenarios/run-plan.ts'
 import { USUAL_LIMIT } from '../scenarios/strains.ts'
-import { PROCESS } from '../world/host.ts'
 
 const planOf = (mode: string, faults = []) => ({
   ...FAMILIES.get(mode)!(1),
@@ -25,7 +24,7 @@ test.each(['quorum', 'cluster-quorum'])(
   async mode => {
     const plan = planOf(mode)
     const files = new Map()
-    const created = (_, server) => files.getOrInsert(server, server.disk.text(PROCESS.configFile.slice(1)))
+    const created = (_, server) => files.getOrInsert(server, server.configText)
     expect((await runPlan(plan, { created })).violation).toBe(null)
     const [{ firstConfig }] = layout(
       { ...USUAL, shards: plan.setup.shards ?? 0 },

@@ -143,7 +143,7 @@ test('a primary that has lost its data takes no password out of the files', () =
   a.kill()
   // A replica that has followed it all along would give the password back.
   admin(world, b, 'REPLICAOF 10.0.9.9 6379', `REPLICAOF ${a.host} 6379`)
-  a.replaceDisk(a.disk.text('etc/holdfast.conf'))
+  a.replaceDisk(a.configText)
   restart(world, a)
   admin(world, a, 'CONFIG SET maxmemory 1gb')
   world.runUntil(() => b.node.server.settings.maxmemoryBytes > 0)
