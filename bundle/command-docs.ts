@@ -55,7 +55,7 @@ function takeDocs(path: string, entries: string[]): string {
   return code
 }
 
-function nameOf({ key }: ESTree.ObjectProperty): string {
+function nameOf({ key }: ESTree.ObjectProperty | ESTree.ObjectMethodProperty): string {
   return key.type === 'Identifier' ? key.name : ''
 }
 

@@ -180,7 +180,7 @@ export class ShardHistory {
   /** The last point up to a time that has a snapshot before it. */
   async pointAt(timeMs: number): Promise<Point | null> {
     await this.listAround(timeMs)
-    for (const baseless = new Set<Segment>(); ; ) {
+    for (const baseless = new Set<Segment>(); ;) {
       const { segment, rival } = this.timelines.at(timeMs, baseless)
       if (segment === undefined) {
         if (await this.listBefore(timeMs)) continue

@@ -36,7 +36,7 @@ export class Timelines {
   leadingTo(timeline: string, offset: number): Segment | undefined {
     const segments = this.of(timeline)
     let low = 0
-    for (let high = segments.length; low < high; ) {
+    for (let high = segments.length; low < high;) {
       const middle = (low + high) >>> 1
       if (segments[middle]!.end < offset) low = middle + 1
       else high = middle

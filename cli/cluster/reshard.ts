@@ -84,7 +84,7 @@ export async function reshard(
   // A migration of an earlier run may end between a survey and its question about migrations.
   await untilAtRest(op, byNode)
   let total = 0
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     const cluster = await untilAtRest(op, byNode)
     const [open] = openSlots(cluster)
     const moves = planner(holdingsOf(cluster, byNode))

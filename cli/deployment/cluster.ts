@@ -141,7 +141,7 @@ export function clusterOf(found: readonly ClusterNode[], aliases: readonly Membe
     for (const [first, last] of node.line.slots) owners.fill(homes.get(node), first, last + 1)
   }
   const slots = new Map<ClusterNode | undefined, number[]>()
-  for (let slot = 0; slot < SLOT_COUNT; ) {
+  for (let slot = 0; slot < SLOT_COUNT;) {
     const owner = owners[slot]
     const own = slots.get(owner) ?? []
     slots.set(owner, own)

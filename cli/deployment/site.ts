@@ -110,7 +110,7 @@ function explore(
 ): { met: Member[]; id: string | undefined } {
   let met: Member[] = []
   let id = knownId
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const before = met.length
     for (const contact of next)
       if (contact.kind !== 'proxy' && !entryOf(met, contact)) met.push(hear(contact))

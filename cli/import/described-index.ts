@@ -44,7 +44,7 @@ const counted = (name: string, words: readonly string[]): string[] => [name, Str
 /** Redis lists flags without a value. Valkey gives them 0 or 1, and nests the properties of vectors. */
 function propertiesOf(list: readonly Value[]): Properties {
   const properties: Properties = {}
-  for (let at = 0; at < list.length; ) {
+  for (let at = 0; at < list.length;) {
     const name = String(list[at++])
     const value = FLAGS.includes(name) && list[at] !== '0' && list[at] !== '1' ? '1' : list[at++]
     Object.assign(properties, Array.isArray(value) ? propertiesOf(value) : { [lowerCase(name)]: value })

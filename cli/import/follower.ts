@@ -76,7 +76,7 @@ export class Follower {
       new Sweeper(route, changes, this.signal).run(),
     ]).finally(() => this.failed.abort())
     // The comparison would read these twice, and with --merge it deletes none.
-    for (const end = this.heard + changes.size; this.heard < end && changes.size > 0; )
+    for (const end = this.heard + changes.size; this.heard < end && changes.size > 0;)
       await this.sortChanges()
     await this.copyBacklog(-Infinity)
     while (this.large.size > 0) await this.copyLarge()
@@ -86,7 +86,7 @@ export class Follower {
     work: () => Promise<void>,
     rests: (ms: number, tookMs: number) => boolean,
   ): Promise<void> {
-    for (let end = nowMs(), tookMs = 0; !this.signal.aborted; ) {
+    for (let end = nowMs(), tookMs = 0; !this.signal.aborted;) {
       const start = nowMs()
       if (rests(start - end, tookMs)) await sleep(IDLE_MS)
       else {

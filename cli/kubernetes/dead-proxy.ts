@@ -51,7 +51,7 @@ export async function watchOtherProxies(
     const port = requiredNumber(env, 'HOLDFAST_SERVER_PORT')
     return (await reachesAny(servers, port)) && isReached(api.host, api.port)
   }
-  for (let told = ''; ; ) {
+  for (let told = ''; ;) {
     const pause = sleep(LOOK_EVERY_MS, undefined, { ref: false })
     const all = endpoints.of(service)?.filter(({ isReady }) => isReady) ?? []
     const others = all.filter(({ pod }) => pod !== env.POD_NAME)

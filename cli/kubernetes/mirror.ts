@@ -24,7 +24,7 @@ export async function mirror<Item extends { readonly metadata: { name: string } 
   mostRetryMs: number,
   listener: Listener<Item>,
 ): Promise<never> {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       const list = JSON.parse(await api.ask('GET', path))
       const items = new Map((list.items as Item[]).map(item => [item.metadata.name, item]))

@@ -163,7 +163,7 @@ export class Replay {
 
   private async send(batch: readonly Group[]): Promise<void> {
     const { key, target } = this
-    for (let groups = batch, tries = 0; tries < TRIES_MAX; ) {
+    for (let groups = batch, tries = 0; tries < TRIES_MAX;) {
       const [, , stored] = await target.ask([['UNWATCH'], ['WATCH', key], ['GET', key]])
       if (stored !== this.stored) break
       const changed = await target.changedAmong(keysIn(groups).filter(this.isGuarded), true)

@@ -50,7 +50,7 @@ export function withLiveExpiry(request: Request, nowMs: number): Request {
  */
 export function appended(request: Request, lastId: string): Request {
   let at = 2
-  for (let words: number | undefined; (words = XADD_OPTIONS.get(upperCase(request[at] ?? ''))); )
+  for (let words: number | undefined; (words = XADD_OPTIONS.get(upperCase(request[at] ?? '')));)
     at += words + Number(/^M/i.test(request[at]!) && /^[=~]$/.test(request[at + 1] ?? ''))
   const rank = (id: string): bigint => id.split('-').reduce((sum, part) => (sum << 64n) + BigInt(part), 0n)
   const [id = '', ...fields] = request.slice(at)

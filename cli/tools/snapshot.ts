@@ -72,7 +72,7 @@ async function readHeader(session: Session): Promise<{ total: number | null; mar
 }
 
 async function* counted(session: Session, total: number): AsyncGenerator<Buffer> {
-  for (let left = total; left > 0; ) {
+  for (let left = total; left > 0;) {
     const bytes = await session.some(left)
     left -= bytes.length
     yield bytes
@@ -80,7 +80,7 @@ async function* counted(session: Session, total: number): AsyncGenerator<Buffer>
 }
 
 async function* untilMark(session: Session, mark: Buffer): AsyncGenerator<Buffer> {
-  for (let held = Buffer.alloc(0); ; ) {
+  for (let held = Buffer.alloc(0); ;) {
     const bytes = Buffer.concat([held, await session.some()])
     const found = bytes.indexOf(mark)
     const end = found >= 0 ? found : Math.max(0, bytes.length - mark.length)

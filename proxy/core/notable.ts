@@ -6,14 +6,7 @@ import { type Args, keywordOf } from '../../shared/resp/args.ts'
  * - `opaque`: from here on replies can no longer be matched with requests
  */
 export type Kind =
-  | 'setting'
-  | 'subscription'
-  | 'transaction'
-  | 'blocking'
-  | 'scan'
-  | 'script'
-  | 'quit'
-  | 'opaque'
+  'setting' | 'subscription' | 'transaction' | 'blocking' | 'scan' | 'script' | 'quit' | 'opaque'
 
 export interface Notable {
   /** Among the requests of its client, from 1. */

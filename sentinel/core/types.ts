@@ -227,12 +227,7 @@ export interface Instance {
 
 /** Redis's states, except update_config: here that happens in the step that ends reconf_slaves. */
 export type FailoverState =
-  | 'none'
-  | 'wait_start'
-  | 'select_slave'
-  | 'send_slaveof_noone'
-  | 'wait_promotion'
-  | 'reconf_slaves'
+  'none' | 'wait_start' | 'select_slave' | 'send_slaveof_noone' | 'wait_promotion' | 'reconf_slaves'
 
 /**
  * Whether the primary itself hands over in a failover (planned-failover.ts). `preferred`: if it refuses, the

@@ -61,7 +61,7 @@ export async function overwriteFile(path: string, text: string, copies: readonly
 
 async function put(file: FileHandle, text: string): Promise<void> {
   const bytes = Buffer.from(text, 'latin1')
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten
   }
   await file.truncate(bytes.length)
@@ -139,7 +139,7 @@ function putSync(path: string, text: string): void {
   const file = openSync(path, 'r+')
   try {
     const bytes = Buffer.from(text, 'latin1')
-    for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, at)
+    for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, at)
     ftruncateSync(file, bytes.length)
     fsyncSync(file)
   } finally {

@@ -192,7 +192,7 @@ export class Archiver {
     if (progress !== null) this.snapshot = yield* persistently(() => this.find(lane, progress.snapshotMs))
     yield* persistently(() => this.registration.update())
     if (this.snapshot === null) yield* persistently(() => this.folder.record(beginning))
-    for (let dueAt = 0; ; ) {
+    for (let dueAt = 0; ;) {
       this.advance()
       yield* lane.until(() => {
         if (this.registration.owesEnd) return true
@@ -341,7 +341,7 @@ export class Archiver {
     const { logger } = this.server
     const lane = this.lanes.retention
     const limits = (): string => `${retentionOf(this.server)} ${limitsOf(this.server, 'size')}`
-    for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ; ) {
+    for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ;) {
       const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
       yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed())
       last = limits()

@@ -62,7 +62,7 @@ export class Lane {
    * @throws StoreError
    */
   *read(file: OpenFile, position: number, bytes: Uint8Array, what: string): Task<string | null> {
-    for (let filled = 0; filled < bytes.length; ) {
+    for (let filled = 0; filled < bytes.length;) {
       const read = yield* this.wait<number | FileError>(resume =>
         file.read(bytes.subarray(filled), position + filled, (error, n) => resume(error ?? n)),
       )

@@ -97,7 +97,7 @@ export class Spool implements LogReader {
    * @throws StoreError
    */
   *read(lane: Lane, start: number, bytes: Uint8Array): Task {
-    for (let filled = 0, buffer: Buffer | undefined; filled < bytes.length; ) {
+    for (let filled = 0, buffer: Buffer | undefined; filled < bytes.length;) {
       const at = start + filled
       const extent = this.extents.find(({ end }) => at < end)
       if (extent === undefined) return this.copy(at, bytes.subarray(filled))
@@ -141,7 +141,7 @@ export class Spool implements LogReader {
   }
 
   private copy(start: number, bytes: Uint8Array): void {
-    for (let filled = 0; filled < bytes.length; ) {
+    for (let filled = 0; filled < bytes.length;) {
       const view = this.log.read(start + filled, bytes.length - filled)
       assert(view.length > 0, 'only logged bytes are read')
       bytes.set(view, filled)
@@ -156,7 +156,7 @@ export class Spool implements LogReader {
     )
     this.isWriting = true
     try {
-      for (let bytes: Uint8Array | undefined; isDue() && this.memoryBytes >= length; ) {
+      for (let bytes: Uint8Array | undefined; isDue() && this.memoryBytes >= length;) {
         yield* this.expectRoom(length)
         bytes ??= Buffer.allocUnsafeSlow(length)
         if (this.memoryBytes >= length) yield* this.writePiece(bytes)

@@ -199,7 +199,7 @@ function bigKeysRoute(app: FastifyInstance, look: () => Subject): void {
         const walk = new BigKeysWalk(server, request.query.count)
         const until = performance.now() + request.query.seconds * 1000
         while (!walk.done && performance.now() < until && !request.socket.destroyed) {
-          for (const pause = performance.now() + SLICE_MS; !walk.done && performance.now() < pause; )
+          for (const pause = performance.now() + SLICE_MS; !walk.done && performance.now() < pause;)
             walk.step()
           await nextRound()
         }

@@ -86,7 +86,7 @@ export class Hasher implements ItemWriter {
 
   raw(bytes: Uint8Array, off = 0, len: number = bytes.length - off): void {
     this.taken += len
-    for (let at = off, end = off + len; at < end; ) {
+    for (let at = off, end = off + len; at < end;) {
       const size = Math.min(end - at, BLOCK - this.filled)
       if (size === BLOCK) this.link(bytes, at, BLOCK)
       else {

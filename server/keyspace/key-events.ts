@@ -11,21 +11,7 @@ import type { TypeNumber } from '../values/type-numbers.ts'
 
 /** Classes of keyspace notifications, with the letters of notify-keyspace-events. */
 export type EventClass =
-  | 'g'
-  | '$'
-  | 'l'
-  | 's'
-  | 'h'
-  | 'z'
-  | 't'
-  | 'a'
-  | 'x'
-  | 'e'
-  | 'n'
-  | 'd'
-  | 'm'
-  | 'o'
-  | 'c'
+  'g' | '$' | 'l' | 's' | 'h' | 'z' | 't' | 'a' | 'x' | 'e' | 'n' | 'd' | 'm' | 'o' | 'c'
 
 /** What a key holds: `expired` is a record that has expired and is no longer visible. */
 export type Presence = 'nothing' | 'expired' | 'live'

@@ -75,7 +75,7 @@ export function copyLog(
   from: number,
 ): void {
   const end = Math.min(log.length, offset + length - from)
-  for (let at = 0, to = offset - from, run = first; to < end; ) {
+  for (let at = 0, to = offset - from, run = first; to < end;) {
     assert(run > 0, 'the frames of an extent follow each other')
     if (to + run > 0)
       log.set(file.subarray(at - Math.min(0, to), at + Math.min(run, end - to)), Math.max(0, to))

@@ -39,7 +39,7 @@ interface Found {
 function valuesIn(bytes: Uint8Array, from: number, least: number): Uint8Array[] {
   const framer = new ReplyFramer()
   const values: Uint8Array[] = []
-  for (let at = from; at < bytes.length; ) {
+  for (let at = from; at < bytes.length;) {
     const end = framer.scan(bytes, at, bytes.length)
     if (!framer.isComplete) break
     if (end - at >= least) values.push(bytes.subarray(at, end))
@@ -67,7 +67,7 @@ function walk(value: Uint8Array, depth: number, enters: (value: Uint8Array) => b
 function unorderedSum(value: Uint8Array, group: number): number {
   const framer = new ReplyFramer()
   let sum = 0
-  for (let at = value.indexOf(LINE_FEED) + 1; at < value.length && framer.isComplete; ) {
+  for (let at = value.indexOf(LINE_FEED) + 1; at < value.length && framer.isComplete;) {
     let [end, hash] = [at, 0]
     for (let n = 0; n < group; n++) end = framer.scan(value, end, value.length)
     for (; at < end; at++) hash = Math.imul(hash ^ (hash >>> 15) ^ value[at]!, 0x2c1b3c6d)

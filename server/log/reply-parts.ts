@@ -48,7 +48,7 @@ export function visitParts(
   visit: (kind: number, number: number, start: number, end: number) => void,
 ): void {
   const view = viewOf(buf)
-  for (let at = from; at + HEAD_BYTES <= to; ) {
+  for (let at = from; at + HEAD_BYTES <= to;) {
     const end = at + HEAD_BYTES + view.getUint32(at + 7)
     if (end > to) break
     visit(buf[at]!, numberAt(view, at), at + HEAD_BYTES, end)

@@ -177,7 +177,7 @@ export class SessionTable {
   /** A malformed trailer leaves nothing known. `knownId` saves reading that of a single item. */
   apply(buf: Uint8Array, from: number, to: number, knownId?: string): void {
     const view = viewOf(buf)
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const start = at + ITEM_BYTES
       const end = start > to ? start : start + view.getUint32(start - 4)
       if (end > to) return this.replace()

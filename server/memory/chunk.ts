@@ -38,7 +38,7 @@ export class Chunk {
   /** The lowest `count` adjacent free pages; returns the first, or -1 when there are none. */
   find(count: number): number {
     const { taken } = this
-    for (let first = taken.indexOf(0); first >= 0; ) {
+    for (let first = taken.indexOf(0); first >= 0;) {
       let end = first
       while (end < first + count && taken[end] === 0) end++
       if (end === first + count) return first

@@ -51,7 +51,7 @@ export class SpaceSaving {
 
   private rise(counter: Counter): void {
     const { heap } = this
-    for (let at = counter.place; at > 0; ) {
+    for (let at = counter.place; at > 0;) {
       const up = (at - 1) >> 1
       if (heap[up]!.count <= counter.count) return
       this.swap(at, up)
@@ -61,7 +61,7 @@ export class SpaceSaving {
 
   private sink(counter: Counter): void {
     const { heap } = this
-    for (let at = counter.place; ; ) {
+    for (let at = counter.place; ;) {
       let down = 2 * at + 1
       if (down >= heap.length) return
       if (down + 1 < heap.length && heap[down + 1]!.count < heap[down]!.count) down++

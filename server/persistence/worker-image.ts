@@ -186,7 +186,7 @@ export class WorkerImage {
 
   /** Writes copied records. */
   write(copies: RecordCopies): void {
-    for (let at = 0; at < copies.used; ) at = this.writeSome(copies, at)
+    for (let at = 0; at < copies.used;) at = this.writeSome(copies, at)
   }
 
   /**

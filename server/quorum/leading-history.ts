@@ -27,7 +27,7 @@ export function* askLeader({ core: { ctx }, links }: Quorum, turns: Turns): Task
   const others = set.members.filter(member => member.id !== id)
   const isLater = (report: Report | null): report is Report =>
     report?.setId === set.id && report.epoch > dataEpoch && report.epoch >= epoch
-  for (const until = turns.nowMs() + 2 * set.leaseMs; turns.nowMs() < until; ) {
+  for (const until = turns.nowMs() + 2 * set.leaseMs; turns.nowMs() < until;) {
     const reports: (Report | null)[] = []
     const told = (): string | undefined => reports.filter(isLater).find(each => each.history)?.history
     turns.begin()

@@ -59,7 +59,7 @@ export function describeLog(log: CommandLog, range: string, answered: (text: str
 /** The bytes between two offsets, with zeros for those that are not in memory. */
 function copyOut(log: CommandLog, from: number, to: number): Uint8Array {
   const bytes = Buffer.alloc(to - from)
-  for (let at = Math.max(from, log.start); at < to; ) {
+  for (let at = Math.max(from, log.start); at < to;) {
     const piece = log.read(at, to - at)
     bytes.set(piece, at - from)
     at += piece.length

@@ -20,7 +20,7 @@ const TAIL_MAX = 64 * 1024
 export function onlyKeepalives(log: CommandLog, offset: number): boolean {
   if (!log.covers(offset) || log.end - offset > TAIL_MAX) return false
   let text = ''
-  for (let at = offset; at < log.end; ) {
+  for (let at = offset; at < log.end;) {
     const bytes = log.read(at, TAIL_MAX)
     text += latin1(bytes, 0, bytes.length)
     at += bytes.length

@@ -27,7 +27,7 @@ export class PlainWrites {
     const { args } = this
     let inTransaction = false
     args.buf = bytes
-    for (this.at = 0; this.at < n; ) {
+    for (this.at = 0; this.at < n;) {
       const entry = this.passCommand(bytes, n) ? this.commands.find(args) : null
       if (entry === null || !entry.takes(args.argc)) return false
       if (entry.name === (inTransaction ? 'exec' : 'multi')) inTransaction = !inTransaction

@@ -273,7 +273,7 @@ export class Indexes implements KeyChanges, Surroundings {
         if (index.isDropped) break
         if (mover.takes(blocks.root)) blocks.open(mover.move(blocks.root, compactor.rootBytes))
         const steps = compactor.compact(blocks.root)
-        for (let isDone = false; !isDone && !index.isDropped; ) {
+        for (let isDone = false; !isDone && !index.isDropped;) {
           isDone = steps.next().done === true
           // Its directory may have moved.
           blocks.open(blocks.root)

@@ -116,7 +116,7 @@ export class Runner {
     const { clock } = this.engine.server.parts
     let now = clock.monotonicUs()
     try {
-      for (const until = now + budgetUs; now < until; ) {
+      for (const until = now + budgetUs; now < until;) {
         const step = job.steps.next()
         if (step.done) return step.value
         const before = now

@@ -90,7 +90,7 @@ class LostTail {
     const writes = new ClientWrites(this.fork, bytes => this.write(bytes))
     const parser = new RequestParser()
     const piece = viewedBuffer(PIECE)
-    for (let at = this.fork; at < this.end && !this.file?.error; ) {
+    for (let at = this.fork; at < this.end && !this.file?.error;) {
       const bytes = yield* this.readLog(at, this.end, piece)
       at += bytes.length
       for (const request of requestsIn(parser, bytes)) {
@@ -148,14 +148,14 @@ class LostTail {
       for (const args of requestsIn(parser, bytes)) if (args.is(0, 'SELECT')) db = args.integer(1)
       return bytes.length
     }
-    for (let at = 0; at < extent.position; ) {
+    for (let at = 0; at < extent.position;) {
       const end = Math.min(extent.position, at + PIECE)
       const bytes = yield* waitFor<Uint8Array | null>(resume => onDisk.readPart(extent.part, at, end, resume))
       if (bytes === null) throw new Unreadable()
       at += scan(bytes)
     }
     const piece = viewedBuffer(PIECE)
-    for (let at = extent.offset; at < this.fork; ) at += scan(yield* this.readLog(at, this.fork, piece))
+    for (let at = extent.offset; at < this.fork;) at += scan(yield* this.readLog(at, this.fork, piece))
     return db
   }
 

@@ -116,7 +116,7 @@ export class Check {
   private *nameKeys(reference: Seat, odd: readonly Seat[], named: Map<Seat, DifferingKey[]>): Task<boolean> {
     const seats = [reference, ...odd]
     let hasMore = false
-    for (let scope = ALL_KEYS; seats.some(({ sums }) => sums!.listed === null); ) {
+    for (let scope = ALL_KEYS; seats.some(({ sums }) => sums!.listed === null);) {
       const found = odd.map(({ sums }) => differingPrefixes(scope, reference.sums!, sums!))
       const share = Math.floor(PREFIXES_MAX / odd.length)
       const prefixes = [...new Set(found.flatMap(each => each.slice(0, share)))]

@@ -8,7 +8,7 @@ export function isOneWord(text: string): boolean {
 /** Joins the words of each selector; returns the word at which an unclosed one begins. */
 export function joinSelectors(words: readonly string[]): string[] | { readonly unmatched: string } {
   const joined: string[] = []
-  for (let at = 0; at < words.length; ) {
+  for (let at = 0; at < words.length;) {
     const end = words[at]!.startsWith('(') ? selectorEnd(words, at) : at + 1
     if (end < 0) return { unmatched: words[at]! }
     joined.push(words.slice(at, end).join(' '))

@@ -85,7 +85,7 @@ export function lzfDecompress(
     if (control < MAX_LITERAL) {
       const run = control + 1
       if (at + run > end || out + run > tEnd) corrupt()
-      for (const stop = at + run; at < stop; ) target[out++] = src[at++]!
+      for (const stop = at + run; at < stop;) target[out++] = src[at++]!
       continue
     }
     let length = control >>> 5

@@ -103,7 +103,7 @@ export class ClientFilter {
   static read(ctx: CommandContext, args: Args, from: number, killing: boolean): ClientFilter | null {
     const filter = new ClientFilter()
     if (killing) filter.self = ctx.client
-    for (let i = from; i < args.argc; ) {
+    for (let i = from; i < args.argc;) {
       const next = i + 1 < args.argc ? filter.take(ctx, args, i, killing) : errors.syntax
       if (typeof next === 'string') {
         if (next !== '') ctx.reply.error(next)

@@ -113,14 +113,7 @@ export type Queued = { entry: CommandEntry; args: Args }
  * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
  */
 export type MessageKind =
-  | 'plain'
-  | 'numbered'
-  | 'notification'
-  | 'copy'
-  | 'unnumbered copy'
-  | 'relayed'
-  | 'kept'
-  | 'stray'
+  'plain' | 'numbered' | 'notification' | 'copy' | 'unnumbered copy' | 'relayed' | 'kept' | 'stray'
 
 /** Keeps a proxy informed of where its client is in the messages (server/engine/proxied/messages). */
 export interface MessageFeed {

@@ -11,16 +11,7 @@
  * - `info`, `clients`: as the texts of INFO and CLIENT LIST
  */
 export type Merge =
-  | 'same'
-  | 'one'
-  | 'random'
-  | 'sum'
-  | 'min'
-  | 'max'
-  | 'concat'
-  | 'order'
-  | 'info'
-  | 'clients'
+  'same' | 'one' | 'random' | 'sum' | 'min' | 'max' | 'concat' | 'order' | 'info' | 'clients'
 
 export type Route =
   /** To the shard of its keys, of its channel, or of the slot in its cursor. */

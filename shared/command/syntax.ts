@@ -23,15 +23,7 @@
 import { lowerCase } from '../bytes/ascii.ts'
 
 type ArgumentType =
-  | 'key'
-  | 'string'
-  | 'integer'
-  | 'double'
-  | 'pattern'
-  | 'unix-time'
-  | 'pure-token'
-  | 'oneof'
-  | 'block'
+  'key' | 'string' | 'integer' | 'double' | 'pattern' | 'unix-time' | 'pure-token' | 'oneof' | 'block'
 
 /** A node of the argument tree. */
 export type Argument = {

@@ -101,7 +101,7 @@ export function splitArgs(line: string): string[] | null {
   const args: string[] = []
   const end = line.indexOf('\0')
   const text = end < 0 ? line : line.slice(0, end)
-  for (let i = 0; ; ) {
+  for (let i = 0; ;) {
     while (isSpace(text[i])) i++
     if (i >= text.length) return args
     const read = token(text, i)

@@ -47,7 +47,7 @@ export class AtomicFile {
   write(chunk: Uint8Array, length: number): void {
     this.error ??= failureOf(() => {
       const file = this.file!
-      for (let from = 0; from < length; ) from += file.writeNow(chunk, from, length)
+      for (let from = 0; from < length;) from += file.writeNow(chunk, from, length)
       this.unsynced += length
       if (!this.place.syncsEarly || this.unsynced < SYNC_EVERY) return
       this.unsynced = 0

@@ -35,7 +35,7 @@ async function pauses(server: ServerProcess): Promise<Pause[]> {
   server.takeNews()
   process.kill(server.pid, 'SIGUSR2')
   let said = ''
-  for (const end = performance.now() + patienceMs; performance.now() < end; ) {
+  for (const end = performance.now() + patienceMs; performance.now() < end;) {
     await sleep(50)
     said += server.takeNews()
     const found = /^full collections: ([\d./ ]+)$/m.exec(said)

@@ -16,7 +16,7 @@ export class ReplyCounter {
   private lacking = 1
 
   feed(bytes: Buffer, length: number): void {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (this.bytesToSkip > 0) {
         const skipped = Math.min(this.bytesToSkip, length - at)
         at += skipped

@@ -98,7 +98,7 @@ export async function follow(
 
 /** If the kernel accepts no more for now, the schedule waits, and the replies count as late. */
 function writeAll(fd: number, bytes: Uint8Array): void {
-  for (let from = 0, waitedMs = 0; from < bytes.length; ) {
+  for (let from = 0, waitedMs = 0; from < bytes.length;) {
     try {
       from += writeSync(fd, bytes, from)
     } catch (error) {

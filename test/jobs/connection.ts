@@ -36,7 +36,7 @@ export class Connection {
   async ask(requests: readonly (readonly string[])[]): Promise<unknown[]> {
     const replies: unknown[] = []
     for (const words of requests) this.send(words, reply => replies.push(reply))
-    for (const deadline = this.bed.nowMs() + ANSWER_MS; replies.length < requests.length; ) {
+    for (const deadline = this.bed.nowMs() + ANSWER_MS; replies.length < requests.length;) {
       await this.bed.sleep(4)
       if (this.bed.nowMs() > deadline) this.close()
     }

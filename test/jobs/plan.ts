@@ -21,8 +21,7 @@ export interface Variant {
 
 /** The jobs of one step follow each other without a pause. */
 export type Step =
-  | { readonly jobs: readonly string[]; readonly manner: Manner }
-  | { readonly fault: FaultName }
+  { readonly jobs: readonly string[]; readonly manner: Manner } | { readonly fault: FaultName }
 
 export interface Plan {
   readonly seed: number
@@ -109,7 +108,7 @@ export function pairsOf(seed: number): Plan {
 function tourOf(random: SeededRandom): string[] {
   const unused = new Map(NAMES.map(name => [name, [...NAMES]]))
   const tour: string[] = []
-  for (const path = [NAMES[0]]; path.length > 0; ) {
+  for (const path = [NAMES[0]]; path.length > 0;) {
     const next = unused.get(path.at(-1))
     if (next.length === 0) tour.push(path.pop())
     else path.push(...next.splice(random.below(next.length), 1))

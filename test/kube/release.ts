@@ -221,7 +221,7 @@ export class Release {
       return this.agreedPrimaries()
     }
     // A rolling update takes longer than one wait may, so each has only to get further.
-    for (let last = ''; ; ) {
+    for (let last = ''; ;) {
       const pods = async () => String((await this.pods()).map(({ uid }) => uid))
       const before = last
       const found = await until('the release settles', () =>

@@ -56,7 +56,7 @@ const maxClients = 100
 
 /** Ends early when the victim is replaced. */
 async function watch({ isReplaced }: IncidentScene, ms: number): Promise<void> {
-  for (const end = now() + ms; now() < end && !isReplaced(); ) await sleep(20)
+  for (const end = now() + ms; now() < end && !isReplaced();) await sleep(20)
 }
 
 const hungDisk: Incident = {

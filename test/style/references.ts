@@ -11,9 +11,9 @@
  * through arrays, where references lie among other numbers.
  */
 import { join, relative } from 'node:path'
-import { type Identifier, SyntaxKind as Kind, type Node } from 'typescript/unstable/ast'
-import * as is from 'typescript/unstable/ast/is'
-import { API, type Checker, type Symbol as Named, SymbolFlags } from 'typescript/unstable/sync'
+import { type Identifier, SyntaxKind as Kind, type Node } from 'typescript/ast'
+import * as is from 'typescript/ast/is'
+import { API, type Checker, type Symbol as Named, SymbolFlags } from 'typescript/sync'
 import type { Violation } from './source.ts'
 
 const locating = /^(segment|byte|word|double|page|unit)Index$/
@@ -31,7 +31,7 @@ const signedCall = /^(floor|min|max|abs|sign|[gs]etUint32|(read|write)UInt32[LB]
 export function misusedReferences(root: string, folder: string): Violation[] {
   const api = new API({ cwd: root })
   try {
-    const snapshot = api.updateSnapshot({ openProjects: [join(root, 'tsconfig.json')] })
+    const snapshot = api.createSnapshot({ openProjects: [join(root, 'tsconfig.json')] })
     const { program, checker } = snapshot.getProjects()[0]!
     const flows = new Flows(checker, join(root, folder))
     for (const file of program.getSourceFileNames())

@@ -62,7 +62,7 @@ function parse(text: string): Turn[] {
     .split('\n')
     .map(line => line.trim())
     .filter(line => line !== '' && !line.startsWith('//'))
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const line = lines[at] as string
     const request = /^([a-z]\w*)?>(?:\s+(.*))?$/.exec(line)
     if (request) {

@@ -30,7 +30,7 @@ export async function drift(
   let read = 0
   for (const size of sizes) {
     const value = Buffer.alloc(size, 'v')
-    for (let n = 0; n * size < bytes; ) {
+    for (let n = 0; n * size < bytes;) {
       const batch: Arg[][] = []
       for (const end = n + Math.min(2000, Math.ceil(BATCH_BYTES / size)); n < end; n++) {
         const key = `key:${size}:${n}`

@@ -10,7 +10,7 @@ export async function fixedSentinel(primaryPort: number): Promise<number> {
     const parser = new RequestParser()
     socket.unref().on('error', () => {})
     socket.on('data', (chunk: Buffer) => {
-      for (parser.feed(chunk, chunk.length); parser.next() === REQUEST; ) {
+      for (parser.feed(chunk, chunk.length); parser.next() === REQUEST;) {
         const wantsAddress = parser.args.is(1, 'GET-MASTER-ADDR-BY-NAME')
         if (parser.args.is(1, 'MASTERS')) socket.write('*1\r\n')
         socket.write(encodeRequest(wantsAddress ? ['127.0.0.1', String(primaryPort)] : ['name', 'fixed']))

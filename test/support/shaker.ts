@@ -83,7 +83,7 @@ export class Shaker {
     this.letGo()
     compaction.begin()
     // The steps that choose the pages.
-    for (let before = -1; compaction.running && compaction.sizeClass !== before; ) {
+    for (let before = -1; compaction.running && compaction.sizeClass !== before;) {
       while (this.keyspace.reclaim());
       before = compaction.sizeClass
       compaction.step()

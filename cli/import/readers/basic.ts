@@ -58,7 +58,7 @@ function* scan(
   { key, portion }: Context,
   take: (items: string[]) => Reading | undefined,
 ): Reading {
-  for (let cursor = '0'; ; ) {
+  for (let cursor = '0'; ;) {
     const [next, items] = yield* ask<[string, string[]]>(command, key, cursor, 'COUNT', String(portion.count))
     const more = items.length > 0 ? take(items) : undefined
     if (more !== undefined) yield* more

@@ -25,7 +25,7 @@ export function* readArray({ key, out, portion }: Context): Reading {
 
 export function filterReader(family: 'BF' | 'CF'): Reader {
   return function* ({ key, out }) {
-    for (let cursor = '0'; ; ) {
+    for (let cursor = '0'; ;) {
       const [next, chunk] = yield* ask<[string, string]>(`${family}.SCANDUMP`, key, cursor)
       if (next === '0' && cursor === '0') throw new Unreadable('only DUMP reads an empty filter')
       if (next === '0') return
@@ -65,7 +65,7 @@ export function* readVectors({ key, out }: Context): Reading {
   const quantization = QUANTIZATIONS[String(info['quant-type'])]
   if (Number(info['projection-input-dim']) > 0 || quantization === undefined)
     throw new Unreadable('only DUMP reads a vector set with REDUCE')
-  for (let start = '-'; ; ) {
+  for (let start = '-'; ;) {
     const names = yield* ask<string[]>('VRANGE', key, start, '+', String(VECTORS_AT_ONCE))
     if (names.length === 0) return
     const vectors = yield names.map(name => ['VEMB', key, name])

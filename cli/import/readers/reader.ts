@@ -75,7 +75,7 @@ export function* pages<Item extends Value>(
   request: (last: Item | undefined, count: string) => string[] | null,
   take: (items: Item[]) => void,
 ): Reading {
-  for (let last: Item | undefined; ; ) {
+  for (let last: Item | undefined; ;) {
     const words = request(last, String(portion.count))
     const items = words === null ? [] : yield* ask<Item[]>(...words)
     if (items.length > 0) take(items)

@@ -70,7 +70,7 @@ export async function runReaders(
     }
     return { out, reading: readKey(side, context), from: 0, to: 0 }
   })
-  for (let replies: Value[] = []; running.length > 0; ) {
+  for (let replies: Value[] = []; running.length > 0;) {
     const batch = new Batch(side, db)
     running = running.filter(each => {
       const requests = step(each.reading, replies.slice(each.from, each.to), each.out)

@@ -57,7 +57,7 @@ export class SourcePrimary extends EventEmitter<{ change: [] }> implements Dispo
 
   /** Resolves to null if there is none within that time. */
   async within(ms: number): Promise<Peer | null> {
-    for (const end = performance.now() + ms; this.present === null && performance.now() < end; )
+    for (const end = performance.now() + ms; this.present === null && performance.now() < end;)
       await sleep(LOOK_MS)
     return this.present
   }

@@ -149,7 +149,7 @@ export class Client {
   }
 
   private async scanServer(pattern: string): Promise<boolean> {
-    for (let cursor = '0'; ; ) {
+    for (let cursor = '0'; ;) {
       const reply = await this.session!.call('SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000')
       if (!('items' in reply)) throw new Mistake(sentence(`SCAN was refused: ${textOf(reply)}`))
       const [next, keys] = reply.items

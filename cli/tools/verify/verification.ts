@@ -89,7 +89,7 @@ export class Verification {
     const obstacle = obstacleOf(primary)
     if (obstacle !== null) throw new Refused(`The primary ${primary.where} cannot lead a check: ${obstacle}.`)
     const outcome = await this.withPrimary(async session => {
-      for (const number = await ask(session, 'BEGIN', ''); ; ) {
+      for (const number = await ask(session, 'BEGIN', ''); ;) {
         const progress: Progress = JSON.parse(await ask(session, 'RESULT', number))
         if ('members' in progress) return progress
         if ('failure' in progress)
@@ -104,7 +104,7 @@ export class Verification {
 
   private async repairAll(): Promise<void> {
     await this.compare()
-    for (let hasHandedOver = false; this.comparison.result === 'different'; ) {
+    for (let hasHandedOver = false; this.comparison.result === 'different';) {
       const odd = this.comparison.members.find(({ state }) => state === 'differs')
       if (odd === undefined && this.comparison.members[0]!.hasSpread) throw new Mistake(SPREAD)
       if (odd === undefined)

@@ -12,7 +12,7 @@ const [ARRAY, INTEGER, VERBATIM, NEWLINE] = Buffer.from('*:=\n')
 export function elementsOf(reply: Uint8Array): Uint8Array[] {
   const framer = new ReplyFramer()
   const elements: Uint8Array[] = []
-  for (let at = reply.indexOf(NEWLINE!) + 1; at < reply.length; )
+  for (let at = reply.indexOf(NEWLINE!) + 1; at < reply.length;)
     elements.push(reply.subarray(at, (at = framer.scan(reply, at, reply.length))))
   return elements
 }

@@ -65,7 +65,7 @@ export function* ask(
   slot: number,
   choose: (call: Call) => Leg = call => legs.legFor(call),
 ): Task<{ readonly leg: Leg; readonly reply: Uint8Array }> {
-  for (const call = new Call(slot); ; ) {
+  for (const call = new Call(slot); ;) {
     const leg = choose(call)
     legs.send(leg, request, call)
     yield

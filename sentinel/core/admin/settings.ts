@@ -130,7 +130,7 @@ export function setMaster(step: Step, args: readonly string[]): Answer {
   const master = step.state.masters.get(args[0]!)
   if (master === undefined) return { error: 'ERR No such master with that name' }
   let problem: Answer | null = null
-  for (let at = 1; at < args.length && problem === null; ) {
+  for (let at = 1; at < args.length && problem === null;) {
     const taken = setOne(step, master, args, at)
     if (typeof taken === 'number') at += taken
     else problem = taken

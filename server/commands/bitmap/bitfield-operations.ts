@@ -38,7 +38,7 @@ const INVALID_TYPE =
 export function readOperations(ctx: ServerContext, args: Args, readOnly: boolean): FieldOperation[] | null {
   const operations: FieldOperation[] = []
   let overflow: Overflow = 'WRAP'
-  for (let i = 2; i < args.argc; ) {
+  for (let i = 2; i < args.argc;) {
     const left = args.argc - i - 1
     if (args.is(i, 'OVERFLOW') && left >= 1) {
       const named = readOverflow(args, i + 1)

@@ -37,7 +37,7 @@ export const bitfield = command<ServerContext>({
 
 /** Whether any operation changes the string, as far as the arguments can be parsed. */
 function writes(args: Args): boolean {
-  for (let i = 2; i < args.argc; ) {
+  for (let i = 2; i < args.argc;) {
     const left = args.argc - i - 1
     if (args.is(i, 'GET') && left >= 2) i += 3
     else if (args.is(i, 'OVERFLOW') && left >= 1) i += 2

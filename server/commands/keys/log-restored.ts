@@ -42,7 +42,7 @@ function logEntries(ctx: NodeContext, args: Args): void {
   const { streams } = ctx.values
   const { cursor } = streams
   const { field, value } = cursor
-  for (cursor.start(null, null, false); cursor.next(); ) {
+  for (cursor.start(null, null, false); cursor.next();) {
     const log = ctx.logAs('XADD')?.arg(args, 1).text(cursor.id.toString())
     for (let i = cursor.fieldCount; i > 0; i--) {
       cursor.readPair()

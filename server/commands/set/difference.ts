@@ -40,7 +40,7 @@ export function copies(sources: readonly (Source | null)[]): boolean {
 /** Places in the first source of the members that no other source has. */
 export function ownPlaces(sources: readonly (Source | null)[]): number[] {
   const places: number[] = []
-  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next();) {
     if (!inAnyOther(sources, cursor)) places.push(cursor.place)
   }
   return places
@@ -54,7 +54,7 @@ export function addDifference(sources: readonly (Source | null)[], target: Sets)
     for (let i = 1; i < sources.length && target.length() > 0; i++) takeOut(sources[i]!, target)
     return
   }
-  for (const cursor = new SetCursor(first.sets); cursor.next(); ) {
+  for (const cursor = new SetCursor(first.sets); cursor.next();) {
     if (!inAnyOther(sources, cursor)) cursor.addTo(target, true)
   }
 }

@@ -22,7 +22,7 @@ export function bySize(sources: readonly (Source | null)[]): Source[] | null {
 /** Places in the first source of the members that all sources have. */
 export function commonPlaces(sources: readonly Source[]): number[] {
   const places: number[] = []
-  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next();) {
     if (inAllOthers(sources, cursor)) places.push(cursor.place)
   }
   return places
@@ -38,7 +38,7 @@ export function countCommon(sources: readonly Source[], limit: number): number {
 
 /** Adds the members that all sources have to an empty set, which becomes an intset if possible. */
 export function addCommon(sources: readonly Source[], target: Sets): void {
-  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next(); ) {
+  for (const cursor = new SetCursor(sources[0]!.sets); cursor.next();) {
     if (inAllOthers(sources, cursor)) cursor.addTo(target, true)
   }
   if (target.encoding === SET_INTSET || target.length() > target.limits.setMaxIntsetEntries) return

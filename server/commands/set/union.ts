@@ -8,7 +8,7 @@ export function addAll(sources: readonly (Source | null)[], target: Sets): void 
   for (const source of sources) {
     if (source === null) continue
     const alone = target.length() === 0
-    for (const cursor = new SetCursor(source.sets); cursor.next(); ) cursor.addTo(target, alone)
+    for (const cursor = new SetCursor(source.sets); cursor.next();) cursor.addTo(target, alone)
   }
 }
 
@@ -25,7 +25,7 @@ export function addFiltered(
 ): void {
   for (const { sets } of sources) {
     const alone = target.length() === 0
-    for (const cursor = new SetCursor(sets); target.length() < limit && cursor.next(); ) {
+    for (const cursor = new SetCursor(sets); target.length() < limit && cursor.next();) {
       if (cursor.isIn(filter) === inside) cursor.addTo(target, alone && limit === Infinity)
     }
   }

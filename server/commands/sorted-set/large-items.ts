@@ -21,7 +21,7 @@ export class LargeItems implements Producer {
   step({ zsets }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
     zsets.open(owner)
     zsets.at(this.rank)
-    for (let n = 0, bytes = 0; ; ) {
+    for (let n = 0, bytes = 0; ;) {
       zsets.replyItem(reply, this.withScores)
       this.rank += this.reverse ? -1 : 1
       if (--this.left === 0) return false

@@ -164,7 +164,7 @@ function copyItems(zsets: SortedSets, { from, count }: RankRange, isReversed: bo
   const scores = new Float64Array(count)
   let buf = Buffer.allocUnsafe(Math.min(32 * count, BYTES_MAX))
   zsets.at(isReversed ? from + count - 1 : from)
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const { bytes, off, len } = zsets.element
     if (at + len > BYTES_MAX) return null
     if (at + len > buf.length) buf = Buffer.concat([buf], Math.min(2 * (at + len), BYTES_MAX))

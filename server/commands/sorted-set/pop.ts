@@ -143,7 +143,7 @@ function popNested(ctx: ServerContext, args: Args, i: number, max: boolean, coun
   reply.array(n)
   const { element } = zsets
   zsets.at(max ? length - 1 : 0)
-  for (let left = n; ; ) {
+  for (let left = n; ;) {
     reply.array(2)
     reply.bulk(element.bytes, element.off, element.len)
     reply.double(zsets.score)

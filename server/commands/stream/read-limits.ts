@@ -66,7 +66,7 @@ function* sizesOf(
       yield pendingSize(ref)
   if (!from.increment()) return
   if (groupAt === 0 || after === null) {
-    for (cursor.start(from, null, false); cursor.next(); ) yield entryBytes(cursor)
+    for (cursor.start(from, null, false); cursor.next();) yield entryBytes(cursor)
   } else if (streams.findConsumer(buf, off[groupAt + 1]!, len[groupAt + 1]!) !== 0) {
     own.find(from)
     for (let ref = own.current; ref !== 0; ref = own.next()) yield pendingSize(ref)

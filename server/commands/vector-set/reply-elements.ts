@@ -40,7 +40,7 @@ export class Items<Item> implements Producer {
   step({ vectorSets }: Values, owner: ValueOwner, reply: ReplyWriter): boolean {
     const set = vectorSets.open(owner)
     const end = Math.min(this.items.length, this.next + PIECE_ELEMENTS)
-    for (let bytes = 0; this.next < end && bytes < PIECE_BYTES; )
+    for (let bytes = 0; this.next < end && bytes < PIECE_BYTES;)
       bytes += this.write(reply, set, this.items[this.next++]!)
     return this.next < this.items.length
   }

@@ -148,7 +148,7 @@ export class LargeReplies {
     if (pending.length === 0) return false
     const { clock } = this.server.parts
     const until = clock.monotonicUs() + budgetUs
-    for (let idle = 0; idle < pending.length; ) {
+    for (let idle = 0; idle < pending.length;) {
       if (this.next >= pending.length) this.next = 0
       const large = pending[this.next++]!
       if (large.waiting) idle++

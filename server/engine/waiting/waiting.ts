@@ -165,7 +165,7 @@ export class Waiting {
   /** Ends the waits whose deadline has passed. */
   endLate(): void {
     const { now } = this.server.keyspace.state
-    for (let wait = this.deadlines.first(); wait !== null && wait.deadline <= now; ) {
+    for (let wait = this.deadlines.first(); wait !== null && wait.deadline <= now;) {
       this.finish(wait, wait.timeoutReply()!)
       wait = this.deadlines.first()
     }

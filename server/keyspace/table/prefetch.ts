@@ -33,7 +33,7 @@ export function prefetchKeys(table: Table, args: Args, from: number, step: numbe
   const { arena } = table
   const { buf, off, len } = args
   const stop = Math.min(end, from + KEYS_MAX * step)
-  for (let i = from; i < stop; ) {
+  for (let i = from; i < stop;) {
     let count = 0
     for (; count < BATCH && i < stop; count++, i += step) {
       const hash = hashBytes(buf, off[i]!, len[i]!)

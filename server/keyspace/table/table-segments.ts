@@ -18,7 +18,7 @@ export function eachRecord(arena: Arena, segment: number, bits: number, visit: (
   const base = wordIndex(segment)
   const refs = spare ?? new Int32Array(BATCH + BUCKET_ENTRIES)
   spare = null
-  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end; ) {
+  for (let w = base, end = base + (BUCKET_WORDS << bits); w < end;) {
     let count = 0
     for (; w < end && count < BATCH; w += BUCKET_WORDS) {
       for (let entry = REFS; entry < BUCKET_WORDS; entry++) {

@@ -27,7 +27,7 @@ function* askInTurn(
   timeoutMs: number,
 ): Task {
   const deadline = turns.nowMs() + timeoutMs
-  for (let asked = 0; !isOver() && turns.nowMs() < deadline; ) {
+  for (let asked = 0; !isOver() && turns.nowMs() < deadline;) {
     const replicas = fit()
     if (replicas.length === 0) break
     if (cluster.state.manual === null) cluster.request('handOver', replicas[asked++ % replicas.length]!)

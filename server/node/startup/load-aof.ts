@@ -156,7 +156,7 @@ export class AofLoad {
   private closeFrame({ part, sums }: Excess): void {
     const line = sumLine(sums.sum)
     const file = this.context.files.openNow(this.finder.pathOf(part), 'append')
-    for (let at = 0; at < line.length; ) at += file.writeNow(line, at, line.length)
+    for (let at = 0; at < line.length;) at += file.writeNow(line, at, line.length)
     file.syncNow('data')
     file.closeNow()
     sums.add(line)

@@ -61,7 +61,7 @@ export function reloadAof(engine: Engine, disk: Disk, { parts, written }: AofPos
       if (part !== parts.at(-1)) finish(loader)
     }
     loader ??= new AofLoader(engine)
-    for (let at = written; at < replicationLog.end; ) {
+    for (let at = written; at < replicationLog.end;) {
       const bytes = replicationLog.read(at, replicationLog.end - at)
       loader.push(bytes, 0, bytes.length)
       at += bytes.length

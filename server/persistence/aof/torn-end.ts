@@ -64,7 +64,7 @@ export function damageOf(end: Buffer, isInFrame: boolean): Damage | null {
  * replicated with an annotation.
  */
 export function isTornFrame(bytes: Buffer, isReplicated: boolean): boolean {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const entry = readEntry(bytes, at)
     if (entry.kind !== 'whole') return damageOf(bytes.subarray(at), true) === null
     if (bytes[at] === HASH || (!isReplicated && textAt(bytes, at, SELECT.length) === SELECT)) return false

@@ -37,7 +37,7 @@ export class ChunkCommands {
   /** The next bytes of the payload. */
   add(bytes: Uint8Array, length: number): void {
     const { chunk } = this
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (this.filled === chunk.length) this.writeChunk()
       const size = Math.min(length - at, chunk.length - this.filled)
       chunk.set(bytes.subarray(at, at + size), this.filled)

@@ -38,7 +38,7 @@ export function* compareFile(
     cachedFrom = to
   }
   try {
-    for (let at = 0; at < expected.size; ) {
+    for (let at = 0; at < expected.size;) {
       if (at > 0 && pause !== undefined && !(yield* pause())) return null
       const piece = buffer.subarray(0, expected.size - at)
       const n = yield* waitFor<number | FileError>(resume =>

@@ -13,14 +13,7 @@ import type { SiteState } from './site-state.ts'
  * INFO's `quorum_state`; docs/guarantees.md explains each. For the roles in an election, see leadership.ts.
  */
 export type QuorumState =
-  | 'off'
-  | 'pending'
-  | 'forming'
-  | 'outsider'
-  | 'leader'
-  | 'isolated'
-  | 'candidate'
-  | 'follower'
+  'off' | 'pending' | 'forming' | 'outsider' | 'leader' | 'isolated' | 'candidate' | 'follower'
 
 /** What the events have told of our connection to another member. */
 export interface Link {

@@ -136,7 +136,7 @@ export class PackedCheck {
     let ordered = true
     let previous = -Infinity
     let previousMember = -1
-    for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
+    for (let p = lpFirst(off); bytes[p] !== LP_END;) {
       const at = lpNext(bytes, p)
       const score = this.score(bytes, at)
       if (Number.isNaN(score)) return { numbers: false, ordered: false }

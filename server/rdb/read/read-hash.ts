@@ -110,7 +110,7 @@ function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at:
     builder.adopt(bytes, off, len, 0)
     return
   }
-  for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
+  for (let p = lpFirst(off); bytes[p] !== LP_END;) {
     const behind = lpNext(bytes, p)
     lpRead(bytes, p, field)
     lpRead(bytes, behind, value)
@@ -123,7 +123,7 @@ function addTimedListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice
   checked(cursor, reading, string, 3, at)
   const { bytes, off } = string
   reading.builder.values.hashes.makeTimed()
-  for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
+  for (let p = lpFirst(off); bytes[p] !== LP_END;) {
     const second = lpNext(bytes, p)
     const third = lpNext(bytes, second)
     lpRead(bytes, p, field)

@@ -80,7 +80,7 @@ function addTimedListpack(
   const { bytes, off } = string
   const { sets } = builder.values
   sets.makeTimed()
-  for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
+  for (let p = lpFirst(off); bytes[p] !== LP_END;) {
     const second = lpNext(bytes, p)
     lpRead(bytes, p, member)
     const expiry = validTime(cursor, lpInteger(bytes, second), at)

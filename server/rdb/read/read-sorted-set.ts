@@ -72,7 +72,7 @@ function addListpack(cursor: RdbCursor, reading: Reading, string: ByteSlice, at:
     return
   }
   builder.values.zsets.expect(count / 2)
-  for (let p = lpFirst(off); bytes[p] !== LP_END; ) {
+  for (let p = lpFirst(off); bytes[p] !== LP_END;) {
     lpRead(bytes, p, member)
     const behind = lpNext(bytes, p)
     addScored(cursor, reading, member, check.score(bytes, behind), at)

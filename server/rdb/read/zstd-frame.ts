@@ -43,7 +43,7 @@ export function* zstdFrame(out: Unpacked): Frame {
     const head = expand(yield 5)
     if (head.readUInt32LE() !== MAGIC) out.fail('no frame of Zstandard')
     expand(yield restOfHeader(head[4]!))
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const word = expand(yield 3).readUIntLE(0, 3)
       isLast = (word & 1) !== 0
       expand(yield ((word >>> 1) & 3) === RUN ? 1 : word >>> 3)

@@ -25,7 +25,7 @@ export class ProducerWalk implements Walk {
   /** Writes the next piece; true when there is more. */
   step(to: StreamSink): boolean {
     const { ahead } = this
-    for (let ids = 0; ids < PIECE_IDS && ahead.size > 0; ) {
+    for (let ids = 0; ids < PIECE_IDS && ahead.size > 0;) {
       const [ref, copy] = this.order.next().value
       const producer: Producer = copy ?? this.producers.read(ref)
       ahead.delete(ref)

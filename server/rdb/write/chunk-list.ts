@@ -18,7 +18,7 @@ export class ChunkList {
 
   /** Adds a copy of `chunk[0, length)`. */
   append(chunk: Uint8Array, length: number): void {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const block = this.lastBlock()
       const size = Math.min(length - at, block.length - this.used)
       copyBytes(chunk, at, block, this.used, size)

@@ -168,7 +168,7 @@ class Quantile extends OfValues implements Accumulator {
   result(): Value {
     const { numbers } = this
     const rank = Math.max(0, Math.ceil(this.share * numbers.length) - 1)
-    for (let low = 0, high = numbers.length - 1; low < high; ) {
+    for (let low = 0, high = numbers.length - 1; low < high;) {
       const pivot = numbers[low + this.means.random.below(high - low + 1)]!
       let [i, k] = [low, high]
       while (i <= k) {

@@ -95,7 +95,7 @@ export function seriesQuery(search: LocalSearch, request: SeriesRequest): ShardQ
 /** Printing the numbers takes longer than all the rest, so others are served between the pieces. */
 function* written(pieces: Pieces, { reply, resp3 }: SeriesRequest, budget: Budget): Steps<Answer> {
   const chunks: Uint8Array[] = []
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const { bytes, length } = captured.take(reply, resp3, () => {
       hasMore = pieces(reply)
     })

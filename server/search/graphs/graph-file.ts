@@ -94,7 +94,7 @@ export class GraphFile {
     const file = this.files.openNow(this.name, 'read')
     const head = Buffer.alloc(LENGTH_BYTES)
     try {
-      for (let left = file.infoNow().size; left > 0; ) {
+      for (let left = file.infoNow().size; left > 0;) {
         file.readNow(head)
         const length = head.readUInt32LE()
         if (length > PIECE_BYTES_MAX || (left -= LENGTH_BYTES + length) < 0) return 'it ends within a piece'

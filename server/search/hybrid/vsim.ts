@@ -12,8 +12,7 @@ import { Clause, isPositiveInteger } from './clause.ts'
 const NEIGHBORS = 10
 
 type Method =
-  | { readonly count: number; readonly efRuntime?: number | undefined }
-  | { readonly radius: number }
+  { readonly count: number; readonly efRuntime?: number | undefined } | { readonly radius: number }
 
 interface Vsim {
   readonly field: Field

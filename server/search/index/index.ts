@@ -328,7 +328,7 @@ export class Index {
   /** Not for the keys that are written meanwhile, or it might never end. */
   private *awaitBacklog(pause: Pause): Steps<void> {
     const { backlog } = this
-    for (const { given } = backlog; backlog.ended < given || backlog.isRemoving; ) {
+    for (const { given } = backlog; backlog.ended < given || backlog.isRemoving;) {
       backlog.step()
       yield* this.pause(pause)
     }

@@ -100,7 +100,7 @@ export function* readInOrder(
   visit: (ids: readonly number[]) => Steps<void>,
 ): Steps<void> {
   const bits = yield* bitmapOf(plan, candidates, true)
-  for (let at = 0; at < bits.length; ) {
+  for (let at = 0; at < bits.length;) {
     const ids: number[] = []
     for (const end = Math.min(bits.length, at + BATCH); at < end && ids.length < BATCH; at++)
       for (let rest = bits[at]!; rest !== 0; rest &= rest - 1)

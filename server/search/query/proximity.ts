@@ -47,7 +47,7 @@ export function merged(lists: Lists): readonly number[] | null {
 /** The least distance between positions of two lists; but the first that is at most 1. */
 export function gapBetween(a: readonly number[], b: readonly number[]): number {
   let gap = Number.POSITIVE_INFINITY
-  for (let i = 0, k = 0; gap > 1 && i < a.length && k < b.length; ) {
+  for (let i = 0, k = 0; gap > 1 && i < a.length && k < b.length;) {
     gap = Math.min(gap, Math.abs(a[i]! - b[k]!))
     if (a[i]! < b[k]!) i++
     else k++

@@ -23,7 +23,7 @@ const TERM = /[\w\x80-\xff]+|\\[\t-\r -/:-@[-`{-~]/y
 /** Where the word ends that begins `at`. Unlike in a document, only blanks and punctuation have escapes. */
 function termEnd(text: string, at: number): number {
   let end = at
-  for (TERM.lastIndex = at; TERM.test(text); ) end = TERM.lastIndex
+  for (TERM.lastIndex = at; TERM.test(text);) end = TERM.lastIndex
   return end
 }
 

@@ -40,7 +40,7 @@ export function boxIn(words: ArrayLike<number>, start: number, end: number): Box
 export function shapeIn(words: ArrayLike<number>, start: number, end: number, isSpherical: boolean): Shape {
   if (end - start === VECTOR_WORDS) return vectorAt(words, start)
   const rings: Ring[] = []
-  for (let at = start + 3 * VECTOR_WORDS; at < end; ) {
+  for (let at = start + 3 * VECTOR_WORDS; at < end;) {
     const ring: Vector[] = []
     const count = numberAt(words, at)
     for (at += 2; ring.length < count; at += VECTOR_WORDS) ring.push(vectorAt(words, at))

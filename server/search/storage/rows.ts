@@ -25,7 +25,7 @@ export interface Range {
 
 /** The last words of a range's rows, up to a leaf at a time. The rows may change between two batches. */
 export function* batchesOf({ rows, from, to }: Range): Generator<number[]> {
-  for (let next: Row | null = from; next !== null; ) {
+  for (let next: Row | null = from; next !== null;) {
     const found: number[] = []
     next = rows.read(next, to, found)
     yield found
@@ -157,7 +157,7 @@ export class Rows {
     this.leaf = this.slot = 0
     if (this.leafCount === 0) return false
     let low = 0
-    for (let high = this.leafCount - 1; low < high; ) {
+    for (let high = this.leafCount - 1; low < high;) {
       const middle = (low + high + 1) >>> 1
       if (this.compare(directory, middle * stride + FIRST) >= 0) low = middle
       else high = middle - 1
@@ -166,7 +166,7 @@ export class Rows {
     const words = this.open(low)
     const count = this.countOf(low)
     low = 0
-    for (let high = count; low < high; ) {
+    for (let high = count; low < high;) {
       const middle = (low + high) >>> 1
       if (this.compare(words, this.at + middle * width) > 0) low = middle + 1
       else high = middle

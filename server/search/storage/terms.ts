@@ -155,7 +155,7 @@ export class TermDictionary {
    */
   *walk(space: string, prefix: string): Generator<[term: number, text: string][]> {
     const start = space + prefix
-    for (let from = start; ; ) {
+    for (let from = start; ;) {
       this.sought = from
       const following = this.ordered.following()
       const batch: [number, string][] = []

@@ -77,7 +77,7 @@ export function completions(set: SortedSets, typed: string, editsMax: number, mo
 function* branches(set: SortedSets, prefix: string, editsMax: number): Generator<Branch> {
   if (editsMax === 0) return yield [rankOf(set, prefix), rankOf(set, prefix + AFTER_ALL), 0]
   const measure = new EditDistance(decoded(prefix))
-  for (let from = 0; from < set.length(); ) {
+  for (let from = 0; from < set.length();) {
     measure.begin()
     let edits = measure.distance
     // The shortest beginning that decides for all members which share it.

@@ -32,7 +32,7 @@ export function unescaped(word: string): string {
 export function tokensOf(text: string, stopWords: ReadonlySet<string>): string[] {
   const lower = folded(text)
   const tokens: string[] = []
-  for (let at = 0; at < lower.length; ) {
+  for (let at = 0; at < lower.length;) {
     const end = wordEnd(lower, at)
     if (end > at) {
       const word = unescaped(lower.slice(at, end))

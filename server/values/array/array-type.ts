@@ -100,7 +100,7 @@ function digest(sum: Uint8Array, blocks: Blocks): void {
   const arrays = readerOf(blocks)
   const expected = new Position()
   const addsGaps = arrays.readLength(new Position()).minus(expected) - arrays.count <= DIGESTED_GAPS_MAX
-  for (const cursor = arrays.cursor.open(expected, Position.highest()); cursor.next(); ) {
+  for (const cursor = arrays.cursor.open(expected, Position.highest()); cursor.next();) {
     const { position } = cursor
     if (addsGaps) for (let gaps = position.minus(expected); gaps > 0; gaps--) mix(sum, GAP)
     else mix(sum, latin1Bytes(String(position.value)))

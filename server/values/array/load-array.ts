@@ -28,7 +28,7 @@ export function* loadArray(source: Source): Generator<void> {
   arrays.blocks.giveTo(owner)
   arrays.setNext(next)
   const filler = new Filler(arrays)
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const read = yield* source.take(items => readBatch(source, items, left))
     arrays.open(owner)
     for (let i = 0; i < read; i++) {

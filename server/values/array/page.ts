@@ -72,7 +72,7 @@ export class Page {
   rank(offset: number): number {
     if (!this.isListed) return Math.max(0, Math.min(offset - this.offset(0), this.count))
     let low = 0
-    for (let high = this.count; low < high; ) {
+    for (let high = this.count; low < high;) {
       const middle = (low + high) >> 1
       if (this.offset(middle) < offset) low = middle + 1
       else high = middle

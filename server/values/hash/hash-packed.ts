@@ -267,7 +267,7 @@ export class PackedHash {
     const out = this.scratch
     writeRoot(out, 0, 0)
     let to = SLOT_BYTES + LP_HEADER
-    for (let at = valueAt + LP_HEADER; valueBytes[at] !== LP_END; ) {
+    for (let at = valueAt + LP_HEADER; valueBytes[at] !== LP_END;) {
       const end = lpNext(valueBytes, lpNext(valueBytes, at))
       copyBytes(valueBytes, at, out, to, end - at)
       to += end - at

@@ -88,7 +88,7 @@ export function eachRun(
 ): boolean {
   let first = 0
   const end = at + length
-  for (let i = at + HEADER; i < end; ) {
+  for (let i = at + HEADER; i < end;) {
     const size = runSize(bytes[i]!)
     if (i + size > end) return false
     const count = runLength(bytes, i)
@@ -128,7 +128,7 @@ export function sparseSeek(
   const skips = resumes && runBefore !== 0
   let first = skips ? beforeFirst : 0
   let before = at
-  for (let i = at + (skips ? runBefore : HEADER); i < end; ) {
+  for (let i = at + (skips ? runBefore : HEADER); i < end;) {
     const byte = bytes[i]!
     let size = 1
     let count = (byte & 3) + 1

@@ -84,7 +84,7 @@ export class Documents {
     }
     const { pages } = this
     const replacements: Replacement[] = []
-    for (let n = 0, end = 0; n < edits.length; ) {
+    for (let n = 0, end = 0; n < edits.length;) {
       const began = n
       let first = pages.find(edits[n]!.from)
       if (first > end && pages.size(first - 1) < PAGE_MIN) first--

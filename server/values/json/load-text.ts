@@ -27,7 +27,7 @@ export function* loadLongText(source: Source, length: number): Generator<void> {
   let text: Uint8Array = viewedBuffer(0)
   /** The text after the last page. */
   let rest = text
-  for (let left = length; left > 0; ) {
+  for (let left = length; left > 0;) {
     // A string that is longer than a step is searched for its end only as often as it doubles.
     const piece = yield* source.piece(Math.min(left, Math.max(STEP_BYTES, rest.length)))
     left -= piece.length

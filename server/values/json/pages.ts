@@ -93,7 +93,7 @@ export class Pages {
   /** The page that has this position; the last for the end. */
   find(position: number): number {
     let low = 0
-    for (let high = this.count - 1; low < high; ) {
+    for (let high = this.count - 1; low < high;) {
       const middle = (low + high + 1) >>> 1
       if (this.start(middle) <= position) low = middle
       else high = middle - 1

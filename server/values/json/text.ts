@@ -166,7 +166,7 @@ export class JsonText {
 
   /** Passes the bytes between two positions to `take`, in pieces. */
   read(from: number, to: number, take: (bytes: Uint8Array, off: number, len: number) => void): void {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const index = this.seek(at)
       const len = Math.min(to, this.to) - at
       take(this.bytes, index, len)

@@ -22,7 +22,7 @@ export class ListCompactor extends QuicklistChain implements Compactor {
   *compact(root: number): Generator<void> {
     const { mover, walks } = this
     this.open(root)
-    for (walks.bookmark = this.head; walks.bookmark !== 0; ) {
+    for (walks.bookmark = this.head; walks.bookmark !== 0;) {
       walks.bookmark = this.moveNode(walks.bookmark)
       mover.work += LINK_WORK
       if (mover.tired) yield

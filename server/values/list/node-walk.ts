@@ -162,7 +162,7 @@ export class NodeWalk implements PartWalk {
     this.free(this.spent)
     this.spent = 0
     for (const chain of [...this.before.values(), this.atEnd]) {
-      for (let ref = chain.first; ref !== 0; ) {
+      for (let ref = chain.first; ref !== 0;) {
         const next = this.behind(ref)
         this.free(ref)
         ref = next

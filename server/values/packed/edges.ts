@@ -44,7 +44,7 @@ export function widened(bytes: Uint8Array, at: number, len: number): Uint8Array 
   if (len < EDGE_MIN || lpTotal(bytes, at) !== len) return null
   const end = at + len - 1
   const backlens: number[] = []
-  for (let p = at + LP_HEADER; p < end - EDGE_MIN; ) {
+  for (let p = at + LP_HEADER; p < end - EDGE_MIN;) {
     const body = bodySize(bytes, p, bytes[p]!)
     if (body === 0 || p + body >= end) return null
     const isNarrow = isEdgeAt(bytes, p) && bytes[p + body] === NARROW[0]

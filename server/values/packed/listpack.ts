@@ -154,7 +154,7 @@ export function lpFind(
   const last = encLen - 2
   const lastByte = encoded[encOff + last]!
   let wait = 0
-  for (let p = at + LP_HEADER; ; ) {
+  for (let p = at + LP_HEADER; ;) {
     const c = bytes[p]!
     if (wait === 0) {
       if (c === LP_END) return -1

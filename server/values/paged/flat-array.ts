@@ -55,7 +55,7 @@ export function gatherBytes(
   count: number,
   out: Uint8Array,
 ): void {
-  for (let i = 0; i < count; ) {
+  for (let i = 0; i < count;) {
     const page = offsets[i]! >>> PAGE_SHIFT
     const isBlank = blocks.isBlank(first + page)
     const at = isBlank ? 0 : blocks.read(first + page)
@@ -90,7 +90,7 @@ export function setWord(blocks: Blocks, first: number, index: number, word: numb
 
 /** The first offset in `[from, to)` that has this byte, or -1. */
 export function findByte(blocks: Blocks, first: number, from: number, to: number, byte: number): number {
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const n = first + (offset >>> PAGE_SHIFT)
     const within = offset & PAGE_MASK
     const length = Math.min(to - offset, PAGE_BYTES - within)
@@ -106,7 +106,7 @@ export function findByte(blocks: Blocks, first: number, from: number, to: number
 
 /** The first offset from `from` on whose byte is not 0, or -1. */
 export function findUsedByte(blocks: Blocks, { first, bytes: to }: FlatArray, from: number): number {
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const n = first + (offset >>> PAGE_SHIFT)
     const within = offset & PAGE_MASK
     const length = blocks.size(n) - within
@@ -135,7 +135,7 @@ export function findLastWord(blocks: Blocks, first: number, end: number, word: n
 
 /** The bytes `[from, to)` in place, a page or less at a time. */
 export function* piecesOf(blocks: Blocks, first: number, from: number, to: number): Generator<Uint8Array> {
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const n = first + (offset >>> PAGE_SHIFT)
     const within = offset & PAGE_MASK
     const length = Math.min(to - offset, PAGE_BYTES - within)
@@ -146,7 +146,7 @@ export function* piecesOf(blocks: Blocks, first: number, from: number, to: numbe
 
 /** Replaces the bytes from `offset` on. */
 export function writeBytes(blocks: Blocks, first: number, offset: number, bytes: Uint8Array): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const length = Math.min(bytes.length - done, PAGE_BYTES - ((offset + done) & PAGE_MASK))
     const at = editByte(blocks, first, offset + done)
     copyBytes(bytes, done, blocks.bytes, at, length)

@@ -66,7 +66,7 @@ export class SortedCompactor extends MemberCompactor {
     yield* super.compact(root)
     const { mover, tree } = this
     // From the last leaf to the first: removals meanwhile then make none be skipped.
-    for (let end = Number.POSITIVE_INFINITY; end > 0; ) {
+    for (let end = Number.POSITIVE_INFINITY; end > 0;) {
       this.open(root)
       this.openTree()
       if (tree.count === 0) return

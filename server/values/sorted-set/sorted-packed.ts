@@ -327,7 +327,7 @@ export class PackedSortedSets {
   /** Replies with `count` items from a rank on, which must exist; like `SortedSets.replyItem` for each. */
   reply(reply: ReplyWriter, rank: number, count: number, reverse: boolean, withScores: boolean): void {
     const { bytes } = this
-    for (let p = lpSeek(bytes, this.at, 2 * rank); ; ) {
+    for (let p = lpSeek(bytes, this.at, 2 * rank); ;) {
       const scoreAt = lpNext(bytes, p)
       if (withScores && reply.resp3) reply.array(2)
       replyEntry(reply, bytes, p)

@@ -270,7 +270,7 @@ export class SortedSets {
       return
     }
     this.at(first)
-    for (let left = count; ; ) {
+    for (let left = count; ;) {
       this.replyItem(reply, withScores)
       if (--left === 0) return
       if (reverse) this.backward()

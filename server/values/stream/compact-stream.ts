@@ -65,7 +65,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
     if (this.ledger !== 0) yield* this.compactLedger()
     yield* this.sweep(() => root, NODES, this.moveNode)
     yield* this.sweep(() => root, GROUPS, this.moveGroup)
-    for (let ref = this.groups.first(); ref !== 0; ) {
+    for (let ref = this.groups.first(); ref !== 0;) {
       this.groupName(this.name, ref)
       const name = this.keptName()
       yield* this.compactGroup(() => (this.findGroup(name, 0, name.length) ? this.group : 0))
@@ -79,7 +79,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
     const name = new Slice()
     this.moveLedger()
     yield* this.sweep(ledger, L_PRODUCERS, this.moveProducer)
-    for (let ref = ledger() && producers.all.first(); ref !== 0; ) {
+    for (let ref = ledger() && producers.all.first(); ref !== 0;) {
       const kept = producers.copyName(ref, PRODUCER_NAME)
       name.set(kept, 0, kept.length)
       yield* this.sweep(() => producers.findProducer(name), PRODUCER_BY_NAME, stays)
@@ -104,7 +104,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
     yield* this.sweep(group, G_DELIVERIES, stays)
     yield* this.sweep(group, G_RELEASED, stays)
     yield* this.sweep(group, G_CONSUMERS, this.moveConsumer)
-    for (let ref = group() && this.consumers.first(); ref !== 0; ) {
+    for (let ref = group() && this.consumers.first(); ref !== 0;) {
       this.consumerName(this.name, ref)
       const name = this.keptName()
       yield* this.sweep(() => group() && this.findConsumer(name, 0, name.length), C_PENDING, stays)
@@ -123,7 +123,7 @@ export class StreamCompactor extends StreamPending implements Compactor {
    */
   private *sweep(owner: () => number, head: number, move: Move): Generator<void> {
     const { mover } = this
-    for (let n = Number.POSITIVE_INFINITY; n > 0; ) {
+    for (let n = Number.POSITIVE_INFINITY; n > 0;) {
       const block = owner()
       if (block === 0) return
       const words = this.wordsOf(block)

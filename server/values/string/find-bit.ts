@@ -48,7 +48,7 @@ function skip(view: DataView, at: number, from: number, to: number, word: number
 
 /** Skips by memcmp what repeats the NEAR bytes before `from`, to within NEAR of a difference or of `to`. */
 function skipRepeats(bytes: Uint8Array, from: number, to: number): number {
-  for (let stride = STRIDE_MAX; stride >= NEAR; ) {
+  for (let stride = STRIDE_MAX; stride >= NEAR;) {
     const end = from + stride
     if (end <= to && compare.call(bytes, bytes, from, end, from - NEAR, end - NEAR) === 0) from = end
     else stride >>= 2

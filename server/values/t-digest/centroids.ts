@@ -64,7 +64,7 @@ export class Centroids {
     for (let i = to - 1; i >= from; i--) {
       const mean = other.mean(i)
       let place = 0
-      for (let above = end; place < above; ) {
+      for (let above = end; place < above;) {
         const middle = (place + above) >> 1
         if (this.mean(middle) <= mean) place = middle + 1
         else above = middle

@@ -17,7 +17,7 @@ export function unite(blocks: Blocks, roots: readonly number[], compression: num
   let compressions = 0
   for (const root of roots) {
     const source = compressedList(blocks.open(root))
-    for (let from = 0; from < source.count; ) {
+    for (let from = 0; from < source.count;) {
       if (list.count > 1) {
         list.compress(compression)
         compressions++

@@ -92,7 +92,7 @@ export function compressedList(blocks: Blocks): Centroids {
 /** Adds `values[0, count)`, which are finite. */
 export function addValues(blocks: Blocks, values: Float64Array, count: number): void {
   const full = capacityOf(field(blocks, COMPRESSION)) - 1
-  for (let done = 0; done < count; ) {
+  for (let done = 0; done < count;) {
     if (field(blocks, COUNT) >= full) compressStored(blocks)
     const waiting = field(blocks, WAITING)
     const length = Math.min(count - done, Math.max(1, full - field(blocks, COUNT)), BATCH - waiting)

@@ -43,7 +43,7 @@ export function cloneMembers(
 function cloneDirectory(arena: Arena, old: number, depth: number, bits: number, isHash: boolean): number {
   const directory = cloneBlock(arena, old, 8 << depth)
   const words = arena.words[segmentIndex(directory)]!
-  for (let w = wordIndex(directory), end = w + (2 << depth); w < end; ) {
+  for (let w = wordIndex(directory), end = w + (2 << depth); w < end;) {
     const segment = cloneSegment(arena, words[w]!, bits, isHash)
     const next = w + (2 << (depth - (words[w + 1]! >>> DEPTH_SHIFT)))
     for (; w < next; w += 2) words[w] = segment
@@ -55,7 +55,7 @@ function cloneSegment(arena: Arena, old: number, bits: number, isHash: boolean):
   if (old === 0) return 0
   const segment = cloneBlock(arena, old, BUCKET_BYTES << bits)
   const words = arena.words[segmentIndex(segment)]!
-  for (let w = wordIndex(segment), end = w + (BUCKET_WORDS << bits); w < end; ) {
+  for (let w = wordIndex(segment), end = w + (BUCKET_WORDS << bits); w < end;) {
     let count = 0
     for (; w < end && count < BATCH; w += BUCKET_WORDS) {
       for (let at = w + REFS; at < w + BUCKET_WORDS; at++) {

@@ -25,7 +25,7 @@ export class MemberCompactor extends MemberTable implements Compactor {
 
   *compact(root: number): Generator<void> {
     const { mover } = this
-    for (let hash = 0; hash < HASHES; ) {
+    for (let hash = 0; hash < HASHES;) {
       this.open(root)
       // In a table with a directory, segments are large blocks, which do not move.
       const size = this.depth > 0 ? 8 << this.depth : BUCKET_BYTES << this.bits

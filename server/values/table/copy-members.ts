@@ -18,7 +18,7 @@ export function copyMembers(copies: BlockCopies, root: number, kind: number): bo
   if (bits > MAX_BITS || depth > DEPTH_MAX) return false
   const directory = copies.word(root, DIRECTORY)
   if (depth === 0) return copySegment(copies, directory, bits, kind)
-  for (let i = 0; i < 1 << depth; ) {
+  for (let i = 0; i < 1 << depth;) {
     const local = copies.word(directory, 2 * i + 1) >>> DEPTH_SHIFT
     if (local > depth || !copySegment(copies, copies.word(directory, 2 * i), bits, kind)) return false
     i += 1 << (depth - local)

@@ -52,7 +52,7 @@ export class Buckets {
     const { times, values, count } = samples
     const { aggregators } = this
     const { duration } = this.aggregation
-    for (let from = 0; from < count && this.wanted > 0; ) {
+    for (let from = 0; from < count && this.wanted > 0;) {
       const time = times[from]!
       if (!(time >= this.start && time < this.start + duration)) this.advance(time, values[from]!)
       const { start } = this

@@ -40,7 +40,7 @@ export class ChunkList {
   /** The index of the last chunk that does not begin after `time`, or else of the first. */
   find(time: number): number {
     let first = 0
-    for (let last = this.length - 1; first < last; ) {
+    for (let last = this.length - 1; first < last;) {
       const middle = (first + last + 1) >> 1
       if (this.at(middle).firstTime <= time) first = middle
       else last = middle - 1

@@ -157,7 +157,7 @@ export class Chunk {
   /** Pushes the samples from index `from` on. */
   pushAll({ times, values, halves, count }: Samples, from: number): void {
     const { blocks, end } = this
-    for (let i = from; i < count; ) {
+    for (let i = from; i < count;) {
       this.push(times[i]!, values[i++]!)
       if (this.isPlain) continue
       // As many as fit into the block as it is.
@@ -238,7 +238,7 @@ export class Chunk {
     const base = blocks.read(this.data) >> 3
     const { doubles, words } = blocks
     let first = 0
-    for (let last = count; first < last; ) {
+    for (let last = count; first < last;) {
       const middle = (first + last) >> 1
       if (doubles[base + 2 * middle]! < from) first = middle + 1
       else last = middle

@@ -86,7 +86,7 @@ export class Head {
     const spans: number[] = []
     if (block === 0) return spans
     const { blocks } = this
-    for (let at = blocks.read(block), end = at + blocks.size(block); at < end; ) {
+    for (let at = blocks.read(block), end = at + blocks.size(block); at < end;) {
       const length = blocks.view.getInt32(at, true)
       spans.push(at + 4, length)
       at += 4 + length

@@ -31,7 +31,7 @@ export class Neighbours {
     if (isKnown && this.index >= 0) return this
     this.decode(series.chunks.find(time))
     let place = 0
-    for (let end = numbers.count; place < end; ) {
+    for (let end = numbers.count; place < end;) {
       const middle = (place + end) >> 1
       if (numbers.times[middle]! < time) place = middle + 1
       else end = middle

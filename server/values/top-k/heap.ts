@@ -49,7 +49,7 @@ export class Heap {
   /** The entry of an item, or -1. */
   find(fingerprint: number, bytes: Uint8Array, off: number, len: number): number {
     const { blocks, first } = this
-    for (let i = this.k; ; ) {
+    for (let i = this.k; ;) {
       i = findLastWord(blocks, first, i, fingerprint)
       if (i < 0) return -1
       const name = this.name(i)

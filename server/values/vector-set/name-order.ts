@@ -47,7 +47,7 @@ export class NameOrder {
     const at = this.blocks.read(this.item(table, leaf)) >> 2
     const { words } = this.blocks
     let index = 0
-    for (high = words[at]!; index < high; ) {
+    for (high = words[at]!; index < high;) {
       const middle = (index + high) >> 1
       if (elements.compare(words[at + 1 + middle]!, name, off, len) < bound) index = middle + 1
       else high = middle

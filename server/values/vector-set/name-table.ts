@@ -59,7 +59,7 @@ export class NameTable {
   }
 
   private reenter(chain: number, except = NO_ELEMENT): void {
-    for (let element = chain; element !== NO_ELEMENT; ) {
+    for (let element = chain; element !== NO_ELEMENT;) {
       const next = this.elements.next(element)
       if (element !== except) this.enter(element)
       element = next

@@ -190,7 +190,7 @@ export class VectorIndex {
   *scan(query: VectorQuery, among: ArrayLike<number> | null): Generator<undefined, Neighbor[]> {
     const found = new Heap()
     const end = query.count === 0 ? 0 : (among ?? this.nodes).length
-    for (let next = 0; next < end; ) {
+    for (let next = 0; next < end;) {
       if (next > 0) yield
       next = this.scanSlice(query, among, next, end, found)
     }

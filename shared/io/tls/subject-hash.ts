@@ -58,7 +58,7 @@ function textOf({ tag, content }: Element): string | null {
  */
 export function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes.readUInt8(at + 1)
     const digits = first < 0x80 ? 0 : first - 0x80
     const start = at + 2 + digits

@@ -134,7 +134,7 @@ export function issuerOf(chain: Buffer | string, authorities: readonly string[])
   const [own, ...intermediates] = certificatesIn(Buffer.from(chain))
   const trusted = authorities.map(pem => certificatesIn(Buffer.from(pem))[0]!)
   const path: Certificate[] = []
-  for (let last = own!; path.length < CHAIN_MAX; ) {
+  for (let last = own!; path.length < CHAIN_MAX;) {
     const { parsed } = last
     const [issuer] = [...trusted, ...intermediates]
       .filter(each => parsed.checkIssued(each.parsed))

@@ -76,7 +76,7 @@ export class JournalFile {
     const bytes = linesOf(this.unwritten)
     const failure = failureOf(() => {
       const file = files.openNow(this.path, files.existsNow(this.path) ? 'append' : 'create-append', PRIVATE)
-      for (let from = 0; from < bytes.length; ) from += file.writeNow(bytes, from, bytes.length)
+      for (let from = 0; from < bytes.length;) from += file.writeNow(bytes, from, bytes.length)
       file.closeNow()
     })
     if (failure !== null) this.complain(failure)

@@ -126,7 +126,7 @@ export class Circuit extends HoldingConnection implements Transport {
 
   private store(buf: Uint8Array, start: number, end: number): void {
     const { backlog } = this
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       let part = backlog.at(-1)
       if (!(part instanceof ByteQueue) || part.end >= PIECE_BYTES) backlog.push((part = new ByteQueue(true)))
       const to = Math.min(end, at + PIECE_BYTES - part.end)

@@ -83,7 +83,7 @@ export class Trunk implements Carrier {
   // Reading -------------------------------------------------------------------------------------------------
 
   received(chunk: Uint8Array, n: number): void {
-    for (let at = 0; at < n && !this.isEnded; ) {
+    for (let at = 0; at < n && !this.isEnded;) {
       if (this.missing > 0) {
         const size = Math.min(this.missing, n - at)
         this.missing -= size

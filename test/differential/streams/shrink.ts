@@ -13,7 +13,7 @@ export async function shrink<T>(
   let runs = 0
   const end = performance.now() + maxMs
   for (let piece = Math.ceil(kept.length / 2); piece >= 1; piece = piece === 1 ? 0 : Math.ceil(piece / 2)) {
-    for (let from = 0; from < kept.length - 1; ) {
+    for (let from = 0; from < kept.length - 1;) {
       if (runs++ === maxRuns || performance.now() > end) return kept
       const to = Math.min(from + piece, kept.length - 1)
       const shorter = [...kept.slice(0, from), ...kept.slice(to)]

@@ -142,7 +142,7 @@ async function consume(pops: RawClient, records: RawClient, errors: string[]): P
 
 /** Like PHP: asks the sentinel and connects, for each write, until one arrives at the new primary. */
 async function visit({ primary, replica, sentinel }: Pair, errors: string[]): Promise<void> {
-  for (let moved = sentinel === null; !moved; ) {
+  for (let moved = sentinel === null; !moved;) {
     const asked = performance.now()
     moved = (await ask(sentinel!, 'SENTINEL', 'MASTERS')).includes(`port,${replica.port},`)
     const reply = await ask(moved ? replica : primary, 'SET', 'visit', 1).catch(() => 'OK')

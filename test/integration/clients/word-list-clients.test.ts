@@ -81,7 +81,7 @@ function viaNodeRedis(sentinels: { host: string; port: number }[]): Run {
     client.on('error', () => {})
     await client.connect()
     let [writes, failures] = [0, 0]
-    for (let left = each; left > 0; ) {
+    for (let left = each; left > 0;) {
       try {
         await client.set(`node:${writes}`, String(writes))
         if (++writes === each) started.resolve()

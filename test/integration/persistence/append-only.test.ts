@@ -47,7 +47,7 @@ class Counting {
   }
 
   private async count(client: RawClient, i: number): Promise<void> {
-    for (let n = this.confirmed[i]!; !this.stopped; ) {
+    for (let n = this.confirmed[i]!; !this.stopped;) {
       const requests = Array.from({ length: 1 + (i % 4) }, () => ['SET', `counter ${i}`, ++n])
       const replies = await client.pipeline(requests).catch(() => null)
       if (replies === null) return

@@ -104,7 +104,7 @@ describe('on a redis-server, which lets applications publish hellos', () => {
     expect(visits).toBe(0)
 
     await ask(primary, APP, 'PUBLISH', 'end', 'the end')
-    for (let message = ''; !message.includes('the end'); ) {
+    for (let message = ''; !message.includes('the end');) {
       message = JSON.stringify(await listener.next())
       expect(message).not.toContain(strange)
     }

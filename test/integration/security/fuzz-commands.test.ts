@@ -112,7 +112,7 @@ function isEndless([name, ...args]: Request): boolean {
  */
 async function attack(server: ServerProcess, requests: Request[]): Promise<number> {
   let answered = 0
-  for (let at = 0; at < requests.length; ) {
+  for (let at = 0; at < requests.length;) {
     const client = await server.connect({ resp3: at % 2 === 0 })
     const end = requests.findIndex((request, i) => i >= at && isEndless(request))
     const upTo = end < 0 ? requests.length : end

@@ -133,7 +133,7 @@ describe('in our event loop', () => {
     slow.socket.resume()
     for (let i = 0; i < count; i++) expect(plain(await slow.next())).toEqual(['message', 'slow', message(i)])
     await ask(admin, 'CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 100kb 0 0')
-    for (count = 0; count < 10_000 && (await ask(admin, 'PUBLISH', 'stuck', message(0))) === 1; ) count++
+    for (count = 0; count < 10_000 && (await ask(admin, 'PUBLISH', 'stuck', message(0))) === 1;) count++
     expect(await info(admin, 'client_output_buffer_limit_disconnections')).toBe('1')
   })
 

@@ -53,7 +53,7 @@ async function soak(options: Options, directory: string, samples: Sample[]): Pro
     await sandbox.call('startSoak', directory, rate, cgroup)
     const began = now()
     const seconds = () => (now() - began) / 1000
-    for (let rows = 0; seconds() < 60 * minutes; ) {
+    for (let rows = 0; seconds() < 60 * minutes;) {
       await sleep(sampleMs)
       stage = `At ${new Date().toISOString()}`
       const sample = await sandbox.call('sampleSoak')

@@ -1,5 +1,5 @@
 // The codecs of shared/bytes against simple models, over random values.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it } from 'vitest'
 import { formatDouble17g, parseDouble } from '../../../shared/bytes/double.ts'
 import { matchGlob } from '../../../shared/bytes/glob.ts'
@@ -20,17 +20,17 @@ const repetitive = fc
   .map(parts => Buffer.concat(parts.flatMap(([part, times]) => Array<Uint8Array>(times).fill(part))))
 
 describe('integers', () => {
-  it('safe integers survive text', () => {
+  it('safe integers survive text', async () => {
     const target = new Uint8Array(20)
-    check(fc.maxSafeInteger(), n => parseSafeInteger(target, 1, writeInteger(target, 1, n) - 1) === n)
+    await check(fc.maxSafeInteger(), n => parseSafeInteger(target, 1, writeInteger(target, 1, n) - 1) === n)
   })
 
-  it('64-bit integers are read exactly when canonical and in range', () => {
+  it('64-bit integers are read exactly when canonical and in range', async () => {
     const near = fc.oneof(
       fc.bigInt({ min: -(1n << 65n), max: 1n << 65n }),
       fc.bigInt({ min: -(1n << 63n) - 9n, max: -(1n << 63n) + 9n }),
     )
-    check(near, n => {
+    await check(near, n => {
       const bytes = bytesOf(String(n))
       const fits = BigInt.asIntN(64, n) === n
       return (
@@ -38,7 +38,7 @@ describe('integers', () => {
         parseInt64(bytes, 0, bytes.length) === (fits ? n : null)
       )
     })
-    check(fc.string({ unit: fc.constantFrom(...'-+0189. '), maxLength: 20 }), text => {
+    await check(fc.string({ unit: fc.constantFrom(...'-+0189. '), maxLength: 20 }), text => {
       const bytes = bytesOf(text)
       const canonical = /^(0|-?[1-9]\d*)$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)
       return isInt64Text(bytes, 0, bytes.length) === canonical
@@ -47,17 +47,17 @@ describe('integers', () => {
 })
 
 describe('doubles', () => {
-  it('every form reads back as the same double', () => {
+  it('every form reads back as the same double', async () => {
     for (const format of [formatDouble, formatDouble17g]) {
-      check(fc.double({ noNaN: true }), n => {
+      await check(fc.double({ noNaN: true }), n => {
         const bytes = bytesOf(format(n))
         return Object.is(parseDouble(bytes, 0, bytes.length), n)
       })
     }
   })
 
-  it('short decimals are read as JavaScript reads them', () => {
-    check(fc.tuple(fc.nat(10 ** 9), fc.nat(10 ** 6), fc.boolean()), ([whole, part, negative]) => {
+  it('short decimals are read as JavaScript reads them', async () => {
+    await check(fc.tuple(fc.nat(10 ** 9), fc.nat(10 ** 6), fc.boolean()), ([whole, part, negative]) => {
       const text = `${negative ? '-' : ''}${whole}.${part}`
       return Object.is(parseDouble(bytesOf(text), 0, text.length), Number(text))
     })
@@ -67,15 +67,15 @@ describe('doubles', () => {
 describe('long doubles', () => {
   const parse = (text: string) => parseLongDouble(bytesOf(text), 0, text.length)
 
-  it('adds safe integers exactly, in either order', () => {
-    check(fc.tuple(fc.maxSafeInteger(), fc.maxSafeInteger()), ([a, b]) => {
+  it('adds safe integers exactly, in either order', async () => {
+    await check(fc.tuple(fc.maxSafeInteger(), fc.maxSafeInteger()), ([a, b]) => {
       const sum = addLongDouble(parse(String(a))!, parse(String(b))!)!
       return formatLongDouble(sum) === String(BigInt(a) + BigInt(b))
     })
   })
 
-  it('never throws, whatever the text', () => {
-    check(fc.string({ unit: fc.constantFrom(...'-+0123456789.exXpPinf '), maxLength: 12 }), text => {
+  it('never throws, whatever the text', async () => {
+    await check(fc.string({ unit: fc.constantFrom(...'-+0123456789.exXpPinf '), maxLength: 12 }), text => {
       const value = parse(text)
       return value === null || value.exponent === Infinity || formatLongDouble(value).length > 0
     })
@@ -97,17 +97,17 @@ describe('glob', () => {
     )
   }
 
-  it('stars and question marks agree with trying everything', () => {
+  it('stars and question marks agree with trying everything', async () => {
     const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '*', '?'), maxLength: 8 })
     const text = fc.string({ unit: fc.constantFrom('a', 'b'), minLength: 1, maxLength: 10 })
-    check(
+    await check(
       fc.tuple(pattern, text),
       ([p, t]) => matchGlob(bytesOf(p), 0, p.length, bytesOf(t), 0, t.length, false) === slowMatch(p, t),
     )
   })
 
-  it('any bytes are a pattern', () => {
-    check(
+  it('any bytes are a pattern', async () => {
+    await check(
       fc.tuple(fc.uint8Array({ maxLength: 12 }), fc.uint8Array({ maxLength: 12 }), fc.boolean()),
       ([p, t, nocase]) => {
         matchGlob(p, 0, p.length, t, 0, t.length, nocase)
@@ -118,8 +118,8 @@ describe('glob', () => {
 })
 
 describe('lzf', () => {
-  it('brings back what it compressed', () => {
-    check(repetitive, bytes => {
+  it('brings back what it compressed', async () => {
+    await check(repetitive, bytes => {
       const packed = new Uint8Array(bytes.length)
       const size = lzfCompress(bytes, 0, bytes.length, packed)
       if (size === 0) return true
@@ -129,8 +129,8 @@ describe('lzf', () => {
     })
   })
 
-  it('any bytes decompress or are refused', () => {
-    check(fc.tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(300)), ([bytes, size]) => {
+  it('any bytes decompress or are refused', async () => {
+    await check(fc.tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(300)), ([bytes, size]) => {
       const target = new Uint8Array(size)
       try {
         lzfDecompress(bytes, 0, bytes.length, target, 0, size)

@@ -1,5 +1,5 @@
 // Copying, comparing and hashing have the same results with views, without views, and within one buffer.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { copyBytes, sameBytes } from '../../../shared/bytes/copy.ts'
 import { hashBytes } from '../../../shared/bytes/hash.ts'
@@ -18,8 +18,8 @@ const places = fc.record({
 })
 
 describe('runs of bytes', () => {
-  it('are copied, and nothing beside them', () => {
-    fc.assert(
+  it('are copied, and nothing beside them', async () => {
+    await fc.assert(
       fc.property(places, fc.constantFrom(...forms), fc.constantFrom(...forms), (place, form, other) => {
         const { content, from, to, len } = place
         const source = form(content)
@@ -34,8 +34,8 @@ describe('runs of bytes', () => {
     )
   })
 
-  it('are copied within one buffer, overlapping or not', () => {
-    fc.assert(
+  it('are copied within one buffer, overlapping or not', async () => {
+    await fc.assert(
       fc.property(places, fc.constantFrom(...forms), ({ content, from, to, len }, form) => {
         const bytes = form(content)
         copyBytes(bytes, from, bytes, to, len)
@@ -47,9 +47,9 @@ describe('runs of bytes', () => {
     )
   })
 
-  it('are the same, or differ in any one byte', () => {
+  it('are the same, or differ in any one byte', async () => {
     const forks = fc.tuple(places, fc.nat(), fc.constantFrom(...forms), fc.constantFrom(...forms))
-    fc.assert(
+    await fc.assert(
       fc.property(forks, ([{ content, from, to, len }, at, form, other]) => {
         const a = form(content)
         const b = other(Buffer.alloc(SIZE, 7))
@@ -63,8 +63,8 @@ describe('runs of bytes', () => {
     )
   })
 
-  it('have one hash, with a view or without', () => {
-    fc.assert(
+  it('have one hash, with a view or without', async () => {
+    await fc.assert(
       fc.property(places, ({ content, from, len }) => {
         expect(hashBytes(viewed(content), from, len)).toBe(hashBytes(plain(content), from, len))
       }),

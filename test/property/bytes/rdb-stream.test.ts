@@ -1,6 +1,6 @@
 // RDB streams with random contents, boundaries and damage: what was written is read again, and damage never
 // causes a crash.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, it } from 'vitest'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
 import { put, read, stream } from '../../unit/rdb/recorder.ts'
@@ -36,8 +36,8 @@ function fileOf(entries: Entry[], how: { compression: boolean; checksum: boolean
 }
 
 describe('rdb streams', () => {
-  it('what was written is read, over any boundaries', () => {
-    fc.assert(
+  it('what was written is read, over any boundaries', async () => {
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 8 }), options, sizes, (entries, how, pieces) => {
         const { events, values } = read(fileOf(entries, how), pieces)
         if (events.length !== entries.length + 2) return false
@@ -51,9 +51,9 @@ describe('rdb streams', () => {
     )
   })
 
-  it('damaged streams are refused with an offset, or read; never anything else', () => {
+  it('damaged streams are refused with an offset, or read; never anything else', async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 4 }), damage, sizes, (entries, flips, pieces) => {
         const file = fileOf(entries, { compression: true, checksum: false })
         for (const [at, byte] of flips) file[9 + (at % (file.length - 9))] = byte

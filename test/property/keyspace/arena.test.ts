@@ -1,5 +1,5 @@
 // The arena alone: blocks never overlap, keep their contents, and are counted to the byte.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Arena } from '../../../server/memory/arena.ts'
 import { byteIndex, segmentIndex } from '../../../server/memory/reference.ts'
@@ -37,12 +37,12 @@ function sizeFor(dice: Dice): number {
 }
 
 describe('the arena', () => {
-  it('keeps blocks apart and counts them exactly', () => {
+  it('keeps blocks apart and counts them exactly', async () => {
     const course = fc.array(fc.record({ steps: fc.nat(4000), grow: fc.integer({ min: 1, max: 9 }) }), {
       minLength: 1,
       maxLength: 6,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), course, (seed, stretches) => {
         const arena = new Arena()
         arena.pool.returnPages = bytes => bytes.fill(0)

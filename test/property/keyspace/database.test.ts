@@ -1,6 +1,6 @@
 // The table, the records, the expiry index and the arena together, compared with a Map, while the data grows
 // and shrinks.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { expectSame } from '../../support/expect-same.ts'
 import { runsOfSuite } from '../../support/suite.ts'
@@ -22,8 +22,8 @@ function run(world: World, { keys, steps, grow }: { keys: number; steps: number;
 }
 
 describe('a database', () => {
-  it('holds what a Map would, and every byte is accounted for', () => {
-    fc.assert(
+  it('holds what a Map would, and every byte is accounted for', async () => {
+    await fc.assert(
       fc.property(seed, course, (seed, stretches) => {
         const world = new World(seed)
         for (const stretch of stretches) {
@@ -64,8 +64,8 @@ describe('a database', () => {
 })
 
 describe('SCAN', () => {
-  it('shows every key that was there from its first call to its last, whatever came and went', () => {
-    fc.assert(
+  it('shows every key that was there from its first call to its last, whatever came and went', async () => {
+    await fc.assert(
       fc.property(seed, course, course, fc.integer({ min: 1, max: 60 }), (seed, before, during, pace) => {
         const world = new World(seed)
         for (const stretch of before) run(world, stretch)
@@ -108,8 +108,8 @@ describe('SCAN', () => {
 })
 
 describe('a snapshot', () => {
-  it('sees each record exactly once, as it was when it began', () => {
-    fc.assert(
+  it('sees each record exactly once, as it was when it began', async () => {
+    await fc.assert(
       fc.property(seed, course, course, fc.integer({ min: 0, max: 12 }), (seed, before, during, pace) => {
         const world = new World(seed)
         for (const stretch of before) run(world, stretch)

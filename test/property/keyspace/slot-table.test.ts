@@ -1,5 +1,5 @@
 // The table of a cluster node, compared with a Map while slots appear, outgrow a segment, shrink and vanish.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EXPIRES } from '../../../server/keyspace/records.ts'
 import { BucketReader, COPIES_BYTES } from '../../../server/keyspace/snapshot/bucket-reader.ts'
@@ -70,8 +70,8 @@ class SlotWorld extends World {
   }
 }
 
-function forSeeds(check: (seed: number) => void): void {
-  fc.assert(fc.property(fc.noBias(fc.integer({ min: 1, max: 2 ** 30 })), check), {
+async function forSeeds(check: (seed: number) => void): Promise<void> {
+  await fc.assert(fc.property(fc.noBias(fc.integer({ min: 1, max: 2 ** 30 })), check), {
     numRuns: Number(process.env.SLOT_RUNS ?? 1),
     endOnFailure: true,
   })
@@ -84,9 +84,9 @@ describe('the slot of a key', () => {
     expect(slots).toEqual([12739, 12182, 3443, 8363, 4015, 0, 0, 16383])
   })
 
-  it('is the same with and without a view, wherever the braces are', () => {
+  it('is the same with and without a view, wherever the braces are', async () => {
     const byte = fc.oneof(fc.constantFrom(0x7b, 0x7d, 0x7a, 0xfb), fc.nat(255), fc.nat(255), fc.nat(255))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 24, size: 'max' }), bytes => {
         const buf = Buffer.from([0x7b, ...bytes, 0x7d, 0x7d])
         const expected = slotOf(buf.latin1Slice(1, 1 + bytes.length))
@@ -101,8 +101,8 @@ describe('the slot of a key', () => {
 })
 
 describe('a table by slot', () => {
-  it('holds what a Map would while blocks move, and an empty slot has no memory', () => {
-    forSeeds(seed => {
+  it('holds what a Map would while blocks move, and an empty slot has no memory', async () => {
+    await forSeeds(seed => {
       const world = new SlotWorld(seed, KEYS)
       const shaker = new Shaker(world.keyspace, seed)
       for (const grow of [6, 0]) {
@@ -128,8 +128,8 @@ describe('a table by slot', () => {
     world.verify()
   })
 
-  it.each([false, true])('shows SCAN every key that stays (growing: %s)', grow => {
-    forSeeds(seed => {
+  it.each([false, true])('shows SCAN every key that stays (growing: %s)', async grow => {
+    await forSeeds(seed => {
       const world = new SlotWorld(seed, KEYS)
       if (grow) for (let n = 0; n < KEYS; n++) world.swing(n, false)
       const seen = new Set<string>()
@@ -146,8 +146,8 @@ describe('a table by slot', () => {
     })
   })
 
-  it.each([false, true])('shows a snapshot and its worker each old record once (growing: %s)', grow => {
-    forSeeds(seed => {
+  it.each([false, true])('shows a snapshot and its worker each old record once (growing: %s)', async grow => {
+    await forSeeds(seed => {
       const world = new SlotWorld(seed, KEYS)
       if (grow) for (let n = 0; n < KEYS; n++) world.swing(n, false)
       const { table } = world.db
@@ -194,7 +194,7 @@ describe('a table by slot', () => {
       let visits = 0
       table.beginSnapshot({ visit: () => visits++, changing() {}, awaits: () => false })
       if (round % 256 === 0) {
-        for (let cursor = table.visitNext(0); cursor !== 0; ) cursor = table.visitNext(cursor)
+        for (let cursor = table.visitNext(0); cursor !== 0;) cursor = table.visitNext(cursor)
         expect(visits).toBe(KEYS)
       }
       table.endSnapshot()

@@ -1,6 +1,6 @@
 // Compaction between any two commands, steps of a snapshot or pieces of a reply changes nothing that can be
 // seen. COMPACTION_RUNS=100 runs each property that often.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { Snapshot } from '../../../server/keyspace/snapshot/snapshot.ts'
 import { NodeWalk } from '../../../server/values/list/node-walk.ts'
@@ -19,8 +19,8 @@ import { World } from '../keyspace/world.ts'
 
 const numRuns = Number(process.env.COMPACTION_RUNS ?? 1)
 
-function forSeeds(check: (seed: number) => void): void {
-  fc.assert(fc.property(fc.noBias(fc.integer({ min: 1, max: 2 ** 30 })), check), {
+async function forSeeds(check: (seed: number) => void): Promise<void> {
+  await fc.assert(fc.property(fc.noBias(fc.integer({ min: 1, max: 2 ** 30 })), check), {
     numRuns,
     endOnFailure: true,
   })
@@ -81,8 +81,8 @@ function expectNothingLeft({ keyspace }: Subject, shaker: Shaker): void {
 }
 
 describe('compaction', () => {
-  it('reaches every block of every type, and changes no reply', () => {
-    forSeeds(seed => {
+  it('reaches every block of every type, and changes no reply', async () => {
+    await forSeeds(seed => {
       const { subject, shaker } = shaken(seed)
       const twin = new Witness(seed)
       for (const each of [subject, twin]) {
@@ -106,8 +106,8 @@ describe('compaction', () => {
     })
   })
 
-  it('keeps a database equal to its model', () => {
-    forSeeds(seed => {
+  it('keeps a database equal to its model', async () => {
+    await forSeeds(seed => {
       const world = new World(seed)
       const shaker = new Shaker(world.keyspace, seed)
       for (const grow of [8, 1]) {
@@ -127,8 +127,8 @@ describe('compaction', () => {
     ['as RDB', () => new Written()],
     ['as commands', () => new WrittenCommands()],
     ['lent to a worker', () => new WorkerWritten()],
-  ])('leaves a snapshot %s as the data was', (_, result) => {
-    forSeeds(seed => {
+  ])('leaves a snapshot %s as the data was', async (_, result) => {
+    await forSeeds(seed => {
       const { subject, shaker } = shaken(seed)
       subject.fill(0, 1500)
       subject.fillMore()

@@ -1,7 +1,7 @@
 // Values do not change on their way into a script and out of it: replies of commands and of the script,
 // arguments, and what cjson and cmsgpack write and read. Values have all sizes, including those at which a
 // buffer has to grow.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { scriptingCommands } from '../../../server/commands/scripting/index.ts'
 import type { ServerContext } from '../../../server/engine/context.ts'
@@ -93,22 +93,22 @@ const { value } = fc.letrec<{ value: Value }>(tie => ({
   ),
 }))
 
-test("a command's reply to a script in the third protocol is the script's reply", () => {
+test("a command's reply to a script in the third protocol is the script's reply", async () => {
   const script = "redis.setresp(3) return redis.call('reply')"
   const same = fc.property(fc.oneof(value, fc.constant<Value>({ kind: 'null' })), sent => {
     wanted = sent
     expect(room.raw(['EVAL', script, '0'], modern)).toBe(room.raw(['REPLY'], modern))
   })
-  fc.assert(same, { numRuns: 500 })
+  await fc.assert(same, { numRuns: 500 })
 })
 
-test('texts and whole numbers are arguments of commands as they are', () => {
+test('texts and whole numbers are arguments of commands as they are', async () => {
   const script = "return {redis.call('ping', ARGV[1]), redis.call('ping', tonumber(ARGV[2]))}"
   const same = fc.property(text, fc.maxSafeInteger(), (sent, n) => {
     const parts = [sent, String(n)].map(part => `$${part.length}\r\n${part}\r\n`)
     expect(room.raw(['EVAL', script, '0', sent, String(n)])).toBe(`*2\r\n${parts.join('')}`)
   })
-  fc.assert(same, { numRuns: 300 })
+  await fc.assert(same, { numRuns: 300 })
 })
 
 /** No empty arrays: Lua cannot distinguish them from empty objects. */
@@ -124,10 +124,10 @@ const { json } = fc.letrec(tie => ({
 test.each([
   ['cjson', 'cjson.decode(ARGV[1])'],
   ['cmsgpack', 'cmsgpack.unpack(cmsgpack.pack(cjson.decode(ARGV[1])))'],
-])('%s writes what it reads', (_library, code) => {
+])('%s writes what it reads', async (_library, code) => {
   const same = fc.property(json, sent => {
     const answer = room.raw(['EVAL', `return cjson.encode(${code})`, '0', JSON.stringify(sent)])
     expect(JSON.parse(answer.slice(answer.indexOf('\n') + 1))).toEqual(sent)
   })
-  fc.assert(same, { numRuns: 500 })
+  await fc.assert(same, { numRuns: 500 })
 })

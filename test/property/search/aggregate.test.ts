@@ -1,5 +1,5 @@
 /* Reducers and SORTBY beside plain arithmetic, and the readers of FT.AGGREGATE under any input. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Budget } from '../../../server/search/aggregate/budget.ts'
 import { reducerOf } from '../../../server/search/aggregate/reducers.ts'
@@ -29,11 +29,11 @@ test.each<[string, (xs: number[]) => number]>([
   ['QUANTILE x 0', xs => ascending(xs)[0]!],
   ['QUANTILE x 0.7', xs => ascending(xs)[Math.ceil(0.7 * xs.length) - 1]!],
   ['FIRST_VALUE x BY x DESC', xs => Math.max(...xs)],
-])('%s, with the rows divided among shards in any way', (words, model) => {
+])('%s, with the rows divided among shards in any way', async (words, model) => {
   const [name, ...args] = words.split(' ')
   const reducer = reducerOf(name!, args, () => 0)
   const shards = fc.array(fc.array(number, { minLength: 1, maxLength: 30 }), { minLength: 1, maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(shards, all => {
       const merged = reducer(run())
       for (const numbers of all) {
@@ -46,8 +46,8 @@ test.each<[string, (xs: number[]) => number]>([
   )
 })
 
-test('SORTBY with LIMIT is a stable sort and a slice', () => {
-  fc.assert(
+test('SORTBY with LIMIT is a stable sort and a slice', async () => {
+  await fc.assert(
     fc.property(
       fc.array(number),
       fc.nat(5),
@@ -68,7 +68,7 @@ const isReply = (reply: unknown): boolean => Array.isArray(reply) || /^-\w/.test
 const FUNCTIONS = 'abs substr format split timefmt parsetime month geodistance to_str contains exists case'
 const ATOMS = ['@t', '@n', '$p', '-1', '1e300', 'inf', '0/0', 'NULL', '""', '"%s%"', '"%Y%z%b"', 'split(@t)']
 
-test('any expression gets rows or an error', () => {
+test('any expression gets rows or an error', async () => {
   const { expression } = fc.letrec<{ expression: string }>(tie => ({
     expression: fc.oneof(
       { depthSize: 'small' },
@@ -85,7 +85,7 @@ test('any expression gets rows or an error', () => {
     ),
   }))
   const steps = 'AS x GROUPBY 1 @x REDUCE MAX 1 @x SORTBY 1 @x PARAMS 2 p 1'.split(' ')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(expression, fc.string()), text =>
       isReply(room.ask('FT.AGGREGATE i * APPLY', text, ...steps)),
     ),
@@ -93,7 +93,7 @@ test('any expression gets rows or an error', () => {
   )
 })
 
-test('any steps get rows or an error', () => {
+test('any steps get rows or an error', async () => {
   const parts = [
     ...[
       'LOAD *',
@@ -121,7 +121,7 @@ test('any steps get rows or an error', () => {
       '-1',
     ],
   ]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 6 }), words =>
       isReply(room.ask(['FT.AGGREGATE i *', ...words].join(' '))),
     ),

@@ -1,5 +1,5 @@
 /* Any query, options or schema gets a reply or an error, and never an exception. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { floats, SearchRoom } from '../../unit/commands/search/search-room.ts'
 
@@ -43,7 +43,7 @@ function isReply(reply: unknown): boolean {
   return Array.isArray(reply) || reply === 'OK' || /^-[\w']/.test(reply as string)
 }
 
-test('queries', () => {
+test('queries', async () => {
   const queries = fc.oneof(
     mutated(fc.constantFrom(...QUERIES.map(query => [...query])), MARKS),
     fc.array(fc.constantFrom(...MARKS)),
@@ -51,7 +51,7 @@ test('queries', () => {
   const ask = (query: string, dialect: string) =>
     room.ask('FT.SEARCH i', query, 'DIALECT', dialect, 'PARAMS', '4', 'q', floats(1), 's', '1')
   expect(QUERIES.map(query => ask(query, '2')[0])).toEqual([1, 0, 1])
-  fc.assert(
+  await fc.assert(
     fc.property(queries, fc.constantFrom('1', '2'), (query, dialect) =>
       isReply(ask(query.join(''), dialect)),
     ),
@@ -59,17 +59,17 @@ test('queries', () => {
   )
 })
 
-test('options and schemas', () => {
+test('options and schemas', async () => {
   const options =
     'LIMIT 0 5 RETURN 3 t AS u SORTBY n DESC FILTER n 0 5 GEOFILTER p 1 1 5 km INKEYS 1 a SLOP 1 INFIELDS 1 t'
   const definition = `ON HASH PREFIX 1 a STOPWORDS 1 x SCORE_FIELD n SCHEMA ${SCHEMA}`
   const words = (line: string) =>
     mutated(fc.constant(line.split(' ')), [...line.split(' '), '', '-1', '1e30', 'JSON', 'v', '$..'])
-  fc.assert(
+  await fc.assert(
     fc.property(words(options), given => isReply(room.ask('FT.SEARCH i cat', ...given))),
     { numRuns: 400 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(words(definition), given => {
       const replies = [room.ask('FT.CREATE k', ...given), room.ask('FT.SEARCH k cat'), room.ask('FT.INFO k')]
       room.ask('FT.DROPINDEX k')

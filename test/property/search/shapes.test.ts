@@ -1,5 +1,5 @@
 /* Shapes that are made of a grid's cells, whose relations follow from their sets of cells. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SearchRoom } from '../../unit/commands/search/search-room.ts'
 
@@ -53,10 +53,10 @@ function projected([x, y]: number[]): string {
 test.each([
   ['FLAT', ([x, y]: number[]) => `${(x! - y!) / 10} ${(x! + 3 * y!) / 10}`],
   ['SPHERICAL', projected],
-])('%s, through writes and deletions', (system, place) => {
+])('%s, through writes and deletions', async (system, place) => {
   const textOf = (shape: Skyline): string => `POLYGON((${cornersOf(shape).map(place)}))`
   const writes = fc.array(fc.tuple(fc.nat(99), fc.option(skyline)), { minLength: 150, maxLength: 200 })
-  fc.assert(
+  await fc.assert(
     fc.property(writes, fc.array(skyline, { minLength: 3, maxLength: 3 }), (all, queries) => {
       const room = new SearchRoom().load(`FT.CREATE i SCHEMA g GEOSHAPE ${system}`)
       for (const [key, shape] of all) room.load(shape ? [`HSET ${key} g`, textOf(shape)] : `DEL ${key}`)

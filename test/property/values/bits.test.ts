@@ -2,7 +2,7 @@
  * Counting, finding and combining bits, and integers of any width among them, compared with strings of the
  * digits 0 and 1.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fitField, readField, writeField } from '../../../server/values/string/bit-field.ts'
 import { type BitOperation, combineBits } from '../../../server/values/string/combine-bits.ts'
@@ -29,8 +29,8 @@ function digits(content: Uint8Array): string {
   return [...content].map(byte => byte.toString(2).padStart(8, '0')).join('')
 }
 
-test('bits are counted', () => {
-  fc.assert(
+test('bits are counted', async () => {
+  await fc.assert(
     fc.property(fc.oneof(bytes(400), bytes(40_000)), fc.nat(9), (content, at) => {
       const expected = digits(content).replaceAll('0', '').length
       expect(countBits(placed(content, at), at, at + content.length)).toBe(expected)
@@ -38,8 +38,8 @@ test('bits are counted', () => {
   )
 })
 
-test('the first bit is found', () => {
-  fc.assert(
+test('the first bit is found', async () => {
+  await fc.assert(
     fc.property(
       bytes(60),
       fc.nat(9),
@@ -82,8 +82,8 @@ const models: Record<BitOperation, (column: boolean[]) => boolean> = {
 
 describe.each(Object.keys(models) as BitOperation[])('BITOP %s', operation => {
   const count = operation === 'NOT' ? { minLength: 1, maxLength: 1 } : { minLength: 2, maxLength: 5 }
-  test.each([40, 40_000])('of up to %i bytes', maxLength => {
-    fc.assert(
+  test.each([40, 40_000])('of up to %i bytes', async maxLength => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(bytes(40), fc.nat(maxLength)), count), list => {
         // A few bytes, repeated.
         const contents = list.map(([piece, length]) => {
@@ -114,8 +114,8 @@ describe.each(Object.keys(models) as BitOperation[])('BITOP %s', operation => {
   })
 })
 
-test('fields are read and written where they lie', () => {
-  fc.assert(
+test('fields are read and written where they lie', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 40, maxLength: 40 }),
       fc.integer({ min: 1, max: 64 }),

@@ -222,8 +222,8 @@ const move = yes.map(moveRecord)
 const small = [set, set, set, remove, expire, expire, take, move]
 const any = [...small, setLong, setLongName, prepared]
 
-function check(steps: Parameters<typeof commands<Model, Real>>[0], runs: number): void {
-  assert(
+async function check(steps: Parameters<typeof commands<Model, Real>>[0], runs: number): Promise<void> {
+  await assert(
     property(commands(steps, { maxCommands: 40 }), course => {
       const real = new Real()
       const model: Model = { fields: new Map(), large: false, timed: false }

@@ -21,12 +21,12 @@ const index = oneof(integer({ min: 0, max: REGISTERS - 1 }), constantFrom(0, 1, 
 const rank = oneof(integer({ min: 1, max: 8 }), integer({ min: 1, max: RANK_MAX }))
 
 describe('a new HyperLogLog', () => {
-  it('is the same whether its registers are raised one by one or written at once', () => {
+  it('is the same whether its registers are raised one by one or written at once', async () => {
     const few = new FewRegisters()
     const atOnce = new HyperLogLog()
     const oneByOne = new HyperLogLog()
     let written = 0
-    assert(
+    await assert(
       property(array(tuple(index, rank), { maxLength: FEW_MAX }), registers => {
         few.count = 0
         oneByOne.create()

@@ -1,7 +1,7 @@
 // The intset compared with a sorted array of bigints: members of all widths, and the bytes that the format
 // requires.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
 import {
@@ -102,9 +102,9 @@ function encode(members: readonly bigint[], width: number): Buffer {
 const ascending = (a: bigint, b: bigint): number => (a < b ? -1 : a > b ? 1 : 0)
 
 describe('intset', () => {
-  it('holds what a sorted array holds, in the bytes of the format', () => {
+  it('holds what a sorted array holds, in the bytes of the format', async () => {
     const step = fc.record({ n: integer, add: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), steps => {
         const world = new World()
         const model: bigint[] = []
@@ -130,8 +130,8 @@ describe('intset', () => {
     )
   })
 
-  it('is filled at once with what is sorted', () => {
-    fc.assert(
+  it('is filled at once with what is sorted', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(integer, { maxLength: 60 }), members => {
         members.sort(ascending)
         const words = new Int32Array(members.length * 2)
@@ -154,14 +154,14 @@ describe('intset', () => {
     }
   })
 
-  it('refuses payloads that are none', () => {
+  it('refuses payloads that are none', async () => {
     const good = encode([-5n, 0n, 7n], 4)
     expect(intsetValidate(good, 0, good.length, true)).toBe(true)
     expect(intsetValidate(good, 0, good.length - 1, false)).toBe(false)
     for (const bad of [encode([], 2), encode([1n, 1n], 2), encode([2n, 1n], 2), encode([1n, -1n], 8)]) {
       expect(intsetValidate(bad, 0, bad.length, true)).toBe(false)
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), bytes => {
         if (!intsetValidate(bytes, 0, bytes.length, true)) return
         expect(INTSET_HEADER + intsetLength(bytes, 0) * bytes[0]!).toBe(bytes.length)

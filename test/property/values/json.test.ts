@@ -1,5 +1,5 @@
 // Documents against plain objects as the model, and the parsers against arbitrary input.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { jsonCommands } from '../../../server/commands/json/index.ts'
 import { JsonError } from '../../../server/values/json/limits.ts'
@@ -99,7 +99,7 @@ function damaged(text: string, characters: string): string {
   return parts.join('')
 }
 
-it('the parser takes what JSON.parse takes, with the same meaning', () => {
+it('the parser takes what JSON.parse takes, with the same meaning', async () => {
   const parser = new JsonParser()
   const tried = (parse: () => string, refusal): unknown => {
     try {
@@ -109,7 +109,7 @@ it('the parser takes what JSON.parse takes, with the same meaning', () => {
       return 'refused'
     }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json({ stringUnit: 'grapheme', maxDepth: 4 }), valid => {
       const text = damaged(valid, '{}[]",:\\ \n-+.e019utné')
       const bytes = Buffer.from(text)

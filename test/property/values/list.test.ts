@@ -1,7 +1,7 @@
 // Lists compared with arrays, with limits so small that they alternate between listpack and quicklist, and
 // with compressed inner nodes.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
@@ -294,10 +294,15 @@ const mixed = fc.oneof(
 )
 
 /** The encodings that occurred, and whether inner nodes were compressed. */
-function check(fill: number, text: fc.Arbitrary<string>, numRuns: number, depth = 0): Set<boolean>[] {
+async function check(
+  fill: number,
+  text: fc.Arbitrary<string>,
+  numRuns: number,
+  depth = 0,
+): Promise<Set<boolean>[]> {
   const met = new Set<boolean>()
   const packed = new Set<boolean>()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps(text), { minLength: 10, maxLength: 60 }), fc.nat(1000), (course, at) => {
       const world = new World(fill, depth)
       for (const step of course) {
@@ -317,12 +322,12 @@ function check(fill: number, text: fc.Arbitrary<string>, numRuns: number, depth 
 const both = new Set([true, false])
 
 describe('list', () => {
-  it.each([1, 2, 4, 10])('is an array with nodes of %i entries', fill => {
-    expect(check(fill, word, 30)).toEqual([both, new Set()])
+  it.each([1, 2, 4, 10])('is an array with nodes of %i entries', async fill => {
+    expect(await check(fill, word, 30)).toEqual([both, new Set()])
   })
 
-  it.each([-1, -2])('is an array with nodes of byte class %i', fill => {
-    expect(check(fill, long, 30)).toEqual([both, new Set()])
+  it.each([-1, -2])('is an array with nodes of byte class %i', async fill => {
+    expect(await check(fill, long, 30)).toEqual([both, new Set()])
   })
 
   it.each([
@@ -331,15 +336,18 @@ describe('list', () => {
     [5, 1],
     [2, 2],
     [1, 3],
-  ])('is an array with nodes of %i entries, all but %i at each end compressed', (fill, depth) => {
-    expect(check(fill, mixed, 20, depth)).toEqual([both, both])
+  ])('is an array with nodes of %i entries, all but %i at each end compressed', async (fill, depth) => {
+    expect(await check(fill, mixed, 20, depth)).toEqual([both, both])
   })
 
-  it.each([1, 2])('is an array with nodes of a byte class, all but %i at each end compressed', depth => {
-    const [met, packed] = check(-1, long, 20, depth)
-    expect(met).toEqual(both)
-    expect(packed).toContain(true)
-  })
+  it.each([1, 2])(
+    'is an array with nodes of a byte class, all but %i at each end compressed',
+    async depth => {
+      const [met, packed] = await check(-1, long, 20, depth)
+      expect(met).toEqual(both)
+      expect(packed).toContain(true)
+    },
+  )
 
   it.each([0, 1])('keeps elements over a mebibyte apart, at compress depth %i', depth => {
     const world = new World(-2, depth)

@@ -1,7 +1,7 @@
 // Listpacks compared with arrays of texts: after any insertion or removal, entries, counts and bytes are the
 // same.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
@@ -72,13 +72,13 @@ function entries({ records }: DetachedRecord): string[] {
 describe('listpack', () => {
   const keyspace = new Keyspace(1, new Dice(1))
 
-  it('is what an array is under splices', () => {
+  it('is what an array is under splices', async () => {
     const splice = fc.record({
       at: fc.nat(1000),
       remove: fc.nat(3),
       add: fc.array(text, { maxLength: 3 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(splice, { maxLength: 30 }), splices => {
         const detached = keyspace.newDetached()
         detached.begin(type.list, key, 0, key.length, -1, LP_EMPTY)
@@ -101,9 +101,9 @@ describe('listpack', () => {
     )
   })
 
-  it('writes a number as it writes its digits', () => {
+  it('writes a number as it writes its digits', async () => {
     const number = fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.integer({ min: -5000, max: 5000 }))
-    fc.assert(
+    await fc.assert(
       fc.property(number, n => {
         const target = Buffer.alloc(16)
         const size = lpEncodeInteger(target, 0, n)

@@ -14,7 +14,7 @@ function byLengths(a: Uint8Array, b: Uint8Array): string[] {
     table.push(row)
   }
   const pairs: string[] = []
-  for (let i = a.length, j = b.length; i > 0 && j > 0; ) {
+  for (let i = a.length, j = b.length; i > 0 && j > 0;) {
     if (a[i - 1] === b[j - 1]) pairs.push(`${--i} ${--j}`)
     else if (table[i - 1]![j]! > table[i]![j - 1]!) i--
     else j--

@@ -1,5 +1,5 @@
 // The table of members compared with a Map: every operation, while its whole structure grows and shrinks.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Arena } from '../../../server/memory/arena.ts'
 import { HASH_KIND, MemberTable, SET_KIND, ZSET_KIND } from '../../../server/values/table/member-table.ts'
@@ -115,8 +115,8 @@ describe('the table of members', () => {
     expect(sizes[0]).toBe(sizes[1])
   })
 
-  it('holds what a Map holds, and accounts for every byte', () => {
-    fc.assert(
+  it('holds what a Map holds, and accounts for every byte', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom(0, 200, 5000), course, (seed, expected, stretches) => {
         const world = new World(seed, SET_KIND, expected)
         for (const { steps, keys, grow } of stretches) {

@@ -1,6 +1,6 @@
 // The walk over a table of members that changes meanwhile: each member that existed at the start is visited
 // once, with its old value.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Arena } from '../../../server/memory/arena.ts'
 import { RefSet } from '../../../server/memory/ref-set.ts'
@@ -86,7 +86,7 @@ const course = fc.array(
 )
 
 describe('the walk over members', () => {
-  it('meets each that was there at the start once, whatever changes meanwhile', () => {
+  it('meets each that was there at the start once, whatever changes meanwhile', async () => {
     const property = fc.property(
       fc.nat(),
       fc.nat(12_000),
@@ -108,7 +108,7 @@ describe('the walk over members', () => {
         expect(walk.fill()).toBe(false)
       },
     )
-    fc.assert(property, { numRuns: 25 })
+    await fc.assert(property, { numRuns: 25 })
   })
 
   it('asks for nothing that it has met, and passes by what is new', () => {
@@ -124,7 +124,7 @@ describe('the walk over members', () => {
 })
 
 describe('a set of references', () => {
-  it('has what was added', () => {
+  it('has what was added', async () => {
     const ref = fc.oneof(fc.nat(200), fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }))
     const property = fc.property(fc.array(ref), fc.array(ref), (added, asked) => {
       const set = new RefSet()
@@ -133,6 +133,6 @@ describe('a set of references', () => {
       expect(set.isEmpty).toBe(added.length === 0)
       for (const ref of [...added, ...asked]) expect(set.has(ref)).toBe(added.includes(ref))
     })
-    fc.assert(property)
+    await fc.assert(property)
   })
 })

@@ -72,7 +72,7 @@ export function describePagedType(name, { commands, fill, change }) {
       const loader = new AofLoader(replica.engine)
       replica.server.setLoading(true)
       const { replicationLog } = subject.room.server
-      for (let at = 0; at < replicationLog.end; ) {
+      for (let at = 0; at < replicationLog.end;) {
         const piece = Buffer.from(replicationLog.read(at, 65_536))
         at += piece.length
         loader.push(piece, 0, piece.length)

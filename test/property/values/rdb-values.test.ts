@@ -1,6 +1,6 @@
 // Random values of every type: dumping, restoring and streaming in pieces does not change them; damaged ones
 // do no harm.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
 import { valueCodecs } from '../../../server/rdb/read/value-codecs.ts'
@@ -74,7 +74,7 @@ const limits: fc.Arbitrary<Limits> = fc.record({
 describe('values as RDB', () => {
   const room = new ValueRoom()
 
-  it('are the same after DUMP and RESTORE, whatever the limits are on either side', () => {
+  it('are the same after DUMP and RESTORE, whatever the limits are on either side', async () => {
     const property = fc.property(anyValue, limits, limits, (bytes, here, there) => {
       Object.assign(room.limits, here)
       expect(room.restore(payload(bytes))).toBe(true)
@@ -93,10 +93,10 @@ describe('values as RDB', () => {
       expect([room.content(), room.digest()]).toEqual([content, digest])
       expect(room.leaked()).toBe(0)
     })
-    fc.assert(property, { numRuns: 150 })
+    await fc.assert(property, { numRuns: 150 })
   })
 
-  it('may come in pieces of any size', () => {
+  it('may come in pieces of any size', async () => {
     const property = fc.property(
       anyValue,
       fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1 }),
@@ -130,10 +130,10 @@ describe('values as RDB', () => {
         expect(room.leaked()).toBe(0)
       },
     )
-    fc.assert(property, { numRuns: 150 })
+    await fc.assert(property, { numRuns: 150 })
   })
 
-  it('do no harm when they are damaged', () => {
+  it('do no harm when they are damaged', async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 })
     const property = fc.property(anyValue, damage, fc.boolean(), limits, (bytes, changes, cut, here) => {
       room.limit()
@@ -152,6 +152,6 @@ describe('values as RDB', () => {
       }
       expect(room.leaked()).toBe(0)
     })
-    fc.assert(property, { numRuns: 500 })
+    await fc.assert(property, { numRuns: 500 })
   })
 })

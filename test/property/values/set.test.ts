@@ -1,7 +1,7 @@
 // Sets compared with a Set, with thresholds so small that every encoding occurs; and random members, which
 // must be uniform.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chosen } from '../../../server/commands/set/selection.ts'
 import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
@@ -117,8 +117,8 @@ const text = fc.oneof(
 const step = fc.record({ text, what: fc.constantFrom('add', 'add', 'add', 'remove', 'draw') })
 
 describe('sets', () => {
-  it('hold what a Set holds, in the encoding of Redis', () => {
-    fc.assert(
+  it('hold what a Set holds, in the encoding of Redis', async () => {
+    await fc.assert(
       fc.property(
         text,
         fc.integer({ min: 1, max: 12 }),
@@ -139,8 +139,8 @@ describe('sets', () => {
     )
   })
 
-  it('become intsets or listpacks again where commands build or leave few members', () => {
-    fc.assert(
+  it('become intsets or listpacks again where commands build or leave few members', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(text, { minLength: 1, maxLength: 20 }), texts => {
         const world = new World(LIMITS, 'x', 100)
         for (const one of texts) world.add(one)

@@ -1,7 +1,7 @@
 // Sorted sets compared with a Map that is sorted when needed, with thresholds so small that both encodings
 // occur; every operation that commands use. At the end the arena must be empty.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { DetachedRecord } from '../../../server/keyspace/detached-record.ts'
 import { Keyspace } from '../../../server/keyspace/keyspace.ts'
@@ -183,8 +183,8 @@ const step = fc.oneof(
 )
 
 describe('sorted sets', () => {
-  it('are sorted maps', () => {
-    fc.assert(
+  it('are sorted maps', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 50 }), fc.nat(9), fc.nat(13), (steps, hint, length) => {
         const world = new World(hint, length)
         for (const s of steps) {
@@ -219,8 +219,8 @@ describe('sorted sets', () => {
     world.end()
   })
 
-  it('are packed again when a result is small', () => {
-    fc.assert(
+  it('are packed again when a result is small', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(member, score), { minLength: 1, maxLength: 12 }), pairs => {
         const world = new World(0, Infinity)
         for (const [text, value] of pairs) world.put(text, value)

@@ -1,7 +1,7 @@
 // The sorted set's tree compared with a sorted array: the same items in the same order, ranks, ends of
 // ranges, steps in both directions. After every step its shape is checked from the root down, and at the end
 // the arena is empty again.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Arena } from '../../../server/memory/arena.ts'
 import { doubleIndex, segmentIndex } from '../../../server/memory/reference.ts'
@@ -208,8 +208,8 @@ function run(world: World, s: typeof step extends fc.Arbitrary<infer T> ? T : ne
 }
 
 describe('sorted tree', () => {
-  it('is a sorted array', () => {
-    fc.assert(
+  it('is a sorted array', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), steps => {
         const world = new World()
         steps.forEach((s, turn) => {
@@ -223,8 +223,8 @@ describe('sorted tree', () => {
     )
   })
 
-  it('finds the ends of ranges by member where scores are the same', () => {
-    fc.assert(
+  it('finds the ends of ranges by member where scores are the same', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(member, { maxLength: 100 }), member, (members, bound) => {
         const world = new World()
         for (let i = 0; i < 150; i++) world.insert(1, `m${i}`)

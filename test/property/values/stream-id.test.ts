@@ -16,9 +16,9 @@ const near = tuple(edge, bigInt(-20_000n, 20_000n)).map(([at, step]) => BigInt.a
 const sequence = oneof(constantFrom(0n, 9n, 10n, 2n ** 64n - 1n), bigInt(0n, 2n ** 64n - 1n))
 
 describe('the ID of a stream', () => {
-  it('is replied as it is, whichever came before', () => {
+  it('is replied as it is, whichever came before', async () => {
     const id = new StreamId()
-    assert(
+    await assert(
       property(array(tuple(near, sequence), { minLength: 2 }), ids => {
         for (const [ms, seq] of ids) {
           id.setBigInts(ms, seq)

@@ -192,7 +192,7 @@ describe.each([
   ['0', '40'],
   ['100', '4096'],
 ])('stream-node-max-entries %s, stream-node-max-bytes %s', (entries, bytes) => {
-  it('answers as the model does', () => {
+  it('answers as the model does', async () => {
     const course = array(timed, { minLength: 40, maxLength: 90, size: 'max' })
     const room = new ServerRoom({ 'stream-node-max-entries': entries, 'stream-node-max-bytes': bytes })
     const { keyspace } = room.server
@@ -204,7 +204,7 @@ describe.each([
     // The effects of the first key remain.
     room.say('XADD s 1-0 f v')
     const empty = clear()
-    assert(
+    await assert(
       property(course, steps => {
         clear()
         const model = new StreamModel()
@@ -251,10 +251,10 @@ function replicated(room: ServerRoom): string {
     .replaceAll(' ]', ']')
 }
 
-it('what is logged makes the same stream and groups, in words of Redis 7.2', () => {
+it('what is logged makes the same stream and groups, in words of Redis 7.2', async () => {
   const later = /^(XDELEX|XACKDEL|XREADGROUP)| (KEEPREF|DELREF|ACKED|CLAIM) /
   const nodes = { 'stream-node-max-entries': '3' }
-  assert(
+  await assert(
     property(array(tuple(logged, constantFrom(0, 0, 3)), { minLength: 40, maxLength: 90 }), course => {
       const [primary, replica] = [new ServerRoom(nodes), new ServerRoom(nodes)]
       for (const line of ['XGROUP CREATE s g 0 MKSTREAM', 'XGROUP CREATE s h 0']) primary.say(line)

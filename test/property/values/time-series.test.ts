@@ -1,5 +1,5 @@
 // Series and their rules against maps as the model, values as text, and stored forms that Redis may send.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { timeSeriesCommands } from '../../../server/commands/time-series/index.ts'
 import { NO_VALUE, parseValue, writeValue } from '../../../server/values/time-series/value-text.ts'
@@ -178,11 +178,11 @@ it('GROUPBY reduces the samples of the same time', () => {
   expect(room.rows('TS.MREVRANGE', '-', '+', ...grouped)).toEqual(expected.reverse())
 })
 
-it('a value is written with the fewest digits, and read back', () => {
+it('a value is written with the fewest digits, and read back', async () => {
   const bytes = Buffer.alloc(32)
   const decimals = fc.tuple(fc.integer(), fc.nat(12)).map(([digits, places]) => digits / 10 ** places)
   const digitsOf = (text: string): string => text.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.double({ noDefaultInfinity: true }), decimals), value => {
       const length = writeValue(bytes, 0, value)
       expectSame(Object.is(parseValue(bytes, 0, length), value), true)

@@ -159,7 +159,7 @@ test('retention that is interrupted at any request leaves a sound store, and the
   /** Returns whether it has ended within so many changes. */
   async function prune(changes: number): Promise<boolean> {
     const pass = new Pruning(lane, folder(), situation, { notice() {}, warning() {} }).run()
-    for (let step = pass.next(); !step.done; ) {
+    for (let step = pass.next(); !step.done;) {
       const [verb, ...rest] = step.value
       if (verb !== 'list' && changes-- === 0) return false
       step = pass.next(await store.forTools[verb](...rest))

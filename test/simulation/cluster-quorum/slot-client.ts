@@ -66,7 +66,7 @@ export class SlotClient {
     const named = (reply: string): Machine | undefined =>
       shards.servers.find(({ host }) => reply.endsWith(` ${host}:${PORT}`))
     let server = random.pick(shards.servers)
-    for (let failures = 0; !this.isStopping; ) {
+    for (let failures = 0; !this.isStopping;) {
       const isAppend = random.chance(habits.appends)
       const padding = isAppend ? shards.manners.padding() : null
       let reply = yield* this.request(server, padding, false)

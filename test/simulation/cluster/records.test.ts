@@ -62,7 +62,7 @@ class Scene extends Shards {
   async haltingly(work: (op: Operation) => Promise<unknown>): Promise<void> {
     const tried = new Set<string>()
     const halt = new RangeError('halted')
-    for (let isHalted = true; isHalted; ) {
+    for (let isHalted = true; isHalted;) {
       isHalted = false
       this.onRequest = ({ host }, words) => {
         const line = `${words.join(' ')} ${host}`

@@ -96,7 +96,7 @@ abstract class Client {
 
   private *run(pauseMs: number): Task {
     const { time } = this.keeper.world
-    for (const start = time.now; !this.stops; ) {
+    for (const start = time.now; !this.stops;) {
       yield* this.act()
       const mostMs = this.burst-- > 0 ? BURST_PAUSE_MS : pauseMs * Math.ceil((time.now - start) / TIRING_MS)
       if (!this.stops) yield* this.pause(this.random.between(1, mostMs))

@@ -45,7 +45,7 @@ export function membersPlanOf(seed: number): MembersPlan {
     random.pick(CHANGES),
   ]
   const faults: Fault<MembersFaultKind>[] = []
-  for (let atMs = random.between(0, 40); atMs < FAULTS_END_MS; ) {
+  for (let atMs = random.between(0, 40); atMs < FAULTS_END_MS;) {
     faults.push({
       atMs,
       kind: random.pick(kinds),

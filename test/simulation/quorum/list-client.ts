@@ -46,7 +46,7 @@ const IS_PRIMARY = '*3\r\n$6\r\nmaster'
 /** The strings in an array reply; none of them may contain a dollar sign. */
 export function elementsOf(reply: string): string[] {
   const elements: string[] = []
-  for (let header = reply.indexOf('$'); header >= 0; ) {
+  for (let header = reply.indexOf('$'); header >= 0;) {
     const start = reply.indexOf('\n', header) + 1
     header = reply.indexOf('$', start)
     elements.push(unpadded(reply.slice(start, header < 0 ? reply.length : header - 2)))
@@ -124,7 +124,7 @@ export class ListClient {
     this.caller = caller
     const [role] = yield* this.ask(habits.optsOut ? ['ROLE', 'CLIENT QUORUM OFF'] : ['ROLE'])
     const isPrimary = role?.startsWith(IS_PRIMARY) ?? false
-    for (let goesOn = isPrimary || habits.finds === 'any'; goesOn && !caller.isClosed; ) {
+    for (let goesOn = isPrimary || habits.finds === 'any'; goesOn && !caller.isClosed;) {
       const served = yield* random.chance(habits.appends) ? this.append(server) : this.read(server)
       goesOn = habits.finds === 'any' ? random.chance(0.9) : served
       yield* this.sleep()

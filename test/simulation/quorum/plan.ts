@@ -91,7 +91,7 @@ function faultsOf(random: SeededRandom): Fault<QuorumFaultKind>[] {
   const kinds = Array.from({ length: random.between(3, 6) }, () => random.pick(KINDS))
   const faults: Fault<QuorumFaultKind>[] = []
   let emptyServers = 0
-  for (let atMs = random.between(20, 100); atMs < FAULTS_END_MS; ) {
+  for (let atMs = random.between(20, 100); atMs < FAULTS_END_MS;) {
     let kind = random.pick(kinds)
     if ((kind === 'empty disk' || kind === 'scale up') && ++emptyServers > EMPTY_SERVERS_MAX) kind = 'kill'
     faults.push({ atMs, kind, ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })

@@ -81,7 +81,7 @@ export function planOf(seed: number): Plan {
   const all = (Object.keys(FAULTS) as FaultKind[]).filter(kind => !onlyPlanned || FAULTS[kind].planned)
   const kinds = Array.from({ length: random.between(2, 6) }, () => random.pick(all))
   const faults: Fault[] = []
-  for (let atMs = random.between(0, 500); atMs < FAULTS_END_MS; ) {
+  for (let atMs = random.between(0, 500); atMs < FAULTS_END_MS;) {
     faults.push({ atMs, kind: random.pick(kinds), ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })
     // Often the next fault falls into the midst of what the last one has set off.
     atMs += random.between(0, random.pick([10, 100, 1200, 2500]))

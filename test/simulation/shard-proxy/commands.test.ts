@@ -76,7 +76,7 @@ test('BLESS SCAN goes through all shards', () => {
   const client = it.connect(...[A, B, C].map(key => `SET ${key} 1`))
   for (const key of [A, C]) expect(client.ask(`BLESS SET ${key} NO-EVICT`)).toBe(':1')
   const found: string[] = []
-  for (let cursor = ''; cursor !== '0'; ) {
+  for (let cursor = ''; cursor !== '0';) {
     const [next, ...keys] = stringsOf(client.ask(`BLESS SCAN ${cursor || 0} NO-EVICT`))
     cursor = next
     found.push(...keys)

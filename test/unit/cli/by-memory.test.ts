@@ -1,5 +1,5 @@
 /* The plan of `holdfast cluster rebalance --by memory`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { planByMemory } from '../../../cli/cluster/by-memory.ts'
 import { rangesOf } from '../../../cli/cluster/nodes.ts'
@@ -60,7 +60,7 @@ test('nothing moves for a small difference, or without data', () => {
   expect(rebalanced([1, 2, 1], sizesWith(0, {})).moves).toEqual([])
 })
 
-test('only large slots keep a shard above its share, and a second plan is empty', () => {
+test('only large slots keep a shard above its share, and a second plan is empty', async () => {
   const weights = fc.array(fc.constantFrom(0, 0.5, 1, 1, 1, 3), { minLength: 1, maxLength: 6 })
   const large = fc.array(fc.tuple(fc.nat(SLOT_COUNT - 1), fc.nat(30 * MB)), { maxLength: 12 })
   const judge = (some: number[], usual: number, slots: [number, number][]): void => {
@@ -75,7 +75,7 @@ test('only large slots keep a shard above its share, and a second plan is empty'
     }
     expect(planByMemory(after, sizes)).toEqual([])
   }
-  fc.assert(fc.property(weights, fc.constantFrom(0, 10, 5000, 90_000), large, judge), {
+  await fc.assert(fc.property(weights, fc.constantFrom(0, 10, 5000, 90_000), large, judge), {
     numRuns: Number(process.env.RUNS ?? 40),
   })
 })

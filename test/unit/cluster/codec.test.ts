@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import '../../support/property-seed.ts'
 import { decode, MalformedPacket } from '../../../server/cluster/bus/decode.ts'
@@ -85,8 +85,8 @@ function shown(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, shown(each)]))
 }
 
-test('packets are read as they were written, however the stream is cut', () => {
-  fc.assert(
+test('packets are read as they were written, however the stream is cut', async () => {
+  await fc.assert(
     fc.property(fc.array(packet, { maxLength: 3 }), fc.integer({ min: 1, max: 5000 }), (packets, size) => {
       const read = readAll(Buffer.concat(packets.map(encode)), size)
       expect(shown(read)).toEqual(shown(packets))
@@ -95,13 +95,13 @@ test('packets are read as they were written, however the stream is cut', () => {
   )
 })
 
-test('a damaged packet is refused as malformed, or is one that can be written again', () => {
+test('a damaged packet is refused as malformed, or is one that can be written again', async () => {
   // Most bytes of a header are its slots, where any value is valid.
   const position = fc.oneof(fc.nat(80), fc.integer({ min: 2128, max: 2900 }))
   const damage = fc.array(fc.tuple(position, fc.nat(255)), { minLength: 1, maxLength: 3 })
-  const samples = fc.sample(packet, 50).map(encode)
+  const samples = (await fc.sample(packet, { numRuns: 50 })).map(encode)
   const outcomes = { refused: 0, read: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(49), damage, fc.option(fc.nat(3000), { freq: 2 }), (index, changes, cut) => {
       const damaged = Buffer.from(samples[index]!.subarray(0, 16 + (cut ?? 9999)))
       damaged.writeUInt32BE(damaged.length, 4)

@@ -1,5 +1,5 @@
 /* The slot register, and the protocol that moves a slot. MODEL_MIGRATIONS=3 tries 1.4 million states. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseRegisters } from '../../../server/cluster/core/ownership/registers.ts'
 import {
@@ -49,8 +49,8 @@ function registerOf(ranges: readonly EntryRange[]): SlotRegister {
   return register
 }
 
-test('a register has the latest entry for each slot, in whatever order it hears them', () => {
-  fc.assert(
+test('a register has the latest entry for each slot, in whatever order it hears them', async () => {
+  await fc.assert(
     fc.property(fc.array(range), fc.nat(10), (ranges, cut) => {
       const register = registerOf(ranges)
       for (const slot of [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 16379, 16380, 16383]) {

@@ -1,5 +1,5 @@
 /* The plans of `holdfast cluster`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   evenSlots,
@@ -48,7 +48,7 @@ test.each([1, 3, 7, 1000])('%i shards have each slot once', shards => {
   for (const { length } of evenSlots(shards)) expect(Math.abs(length - 16384 / shards)).toBeLessThan(1)
 })
 
-test('a balance gives each shard its share, and no shard both gives and takes', () => {
+test('a balance gives each shard its share, and no shard both gives and takes', async () => {
   const check = (holdings: Holding[]): void => {
     const moves = planBalance(holdings)
     const result = after(holdings, moves)
@@ -60,17 +60,17 @@ test('a balance gives each shard its share, and no shard both gives and takes', 
     }
     expect(moves.filter(({ from }) => moves.some(({ to }) => to === from))).toEqual([])
   }
-  fc.assert(fc.property(clusters, check), { seed: 1, numRuns: 200 })
+  await fc.assert(fc.property(clusters, check), { seed: 1, numRuns: 200 })
 })
 
-test.each([planBalance, planEmptying])('%o after a part of its plan is the rest of it', plan => {
+test.each([planBalance, planEmptying])('%o after a part of its plan is the rest of it', async plan => {
   const check = (holdings: Holding[]): void => {
     const moves = plan(holdings)
     expect(plan(after(holdings, moves))).toEqual([])
     const begun = moves.slice(0, 1).map(move => ({ ...move, slots: move.slots.slice(-2) }))
     expect(moved(plan(after(holdings, begun)))).toBe(moved(moves) - moved(begun))
   }
-  fc.assert(fc.property(clusters, check), { seed: 2, numRuns: 200 })
+  await fc.assert(fc.property(clusters, check), { seed: 2, numRuns: 200 })
 })
 
 test('a drain moves only the slots of those that leave, to those with the fewest', () => {

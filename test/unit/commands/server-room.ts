@@ -188,7 +188,7 @@ export class ServerRoom {
       text += Buffer.from(piece).latin1Slice()
     }
     const lines: string[] = []
-    for (const reader = new Reader(text); !reader.done(); ) {
+    for (const reader = new Reader(text); !reader.done();) {
       const words = reader.value() as unknown[]
       const line = words.map(word => String(word).slice(1, -1) || "''").join(' ')
       if (!line.startsWith('SELECT')) lines.push(line)
@@ -203,7 +203,7 @@ export class ServerRoom {
     this.raw(['PSUBSCRIBE', '__keyevent@*__:*'], client)
     return () => {
       const events: string[] = []
-      for (const reader = new Reader(this.heard(client)); !reader.done(); ) {
+      for (const reader = new Reader(this.heard(client)); !reader.done();) {
         const [, , channel, key] = reader.value() as string[]
         events.push(`${channel!.slice(1, -1).replace(/^__keyevent@(\d+)__:/, '$1 ')} ${key!.slice(1, -1)}`)
       }
@@ -235,7 +235,7 @@ function wordsOf(line: string): string[] {
 
 function short(reply: string): string {
   const parts: string[] = []
-  for (const reader = new Reader(reply); !reader.done(); ) parts.push(show(reader.value()))
+  for (const reader = new Reader(reply); !reader.done();) parts.push(show(reader.value()))
   return parts.join(' ')
 }
 

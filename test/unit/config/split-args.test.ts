@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromUtf8, quoteArg, quoteIfNeeded, splitArgs, utf8 } from '../../../shared/config/split-args.ts'
 
@@ -25,8 +25,8 @@ describe('splitArgs', () => {
     expect(splitArgs(line)).toEqual(args)
   })
 
-  it('gives back what was quoted, whatever the bytes', () => {
-    fc.assert(
+  it('gives back what was quoted, whatever the bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(bytes, { maxLength: 5 }), args => {
         expect(splitArgs(args.map(quoteArg).join(' '))).toEqual(args)
         expect(splitArgs(args.map(quoteIfNeeded).join(' '))).toEqual(args)

@@ -223,7 +223,7 @@ describe('a replica', () => {
     fill(room, MIB, 14)
     const loader = new SyncLoader(room.server, () => true)
     const load = () => {
-      for (let at = 0; at < payload.length; )
+      for (let at = 0; at < payload.length;)
         at += loader.push(payload, at, Math.min(MIB, payload.length - at))
       loader.commit()
     }

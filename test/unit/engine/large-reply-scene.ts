@@ -84,7 +84,7 @@ export class Scene {
   /** Reads until nothing more arrives. */
   readAll(): string {
     const { peer } = this
-    for (let before = -1; before !== peer.taken.length; ) {
+    for (let before = -1; before !== peer.taken.length;) {
       before = peer.taken.length
       this.slice()
       peer.read()

@@ -50,7 +50,7 @@ function member(name: string, skewMs = 0, deployment = 'shop') {
     say: (text: string, topic = text) => recorder.record({ kind: 'flush', severity: 'info', topic, text }),
     meet(other: { journal: Journal }) {
       const exchange = journal.exchange()
-      for (let step = exchange.next(); !step.done; )
+      for (let step = exchange.next(); !step.done;)
         step = exchange.next(other.journal.answer(step.value) ?? '')
     },
     webhook: ({ post }, options = '') =>

@@ -199,7 +199,7 @@ class Scene {
 
   private take(copies: RecordCopies): void {
     const record = new CopiedRecord()
-    for (let at = 0; at < copies.used; ) {
+    for (let at = 0; at < copies.used;) {
       at = record.load(copies, at)
       const { bytes, keyAt, valueAt, valueLength, expireAt } = record
       this.out.push(`${bytes.toString('latin1', keyAt, valueAt + valueLength)} ${expireAt}`)
@@ -209,7 +209,7 @@ class Scene {
   /** The worker's whole walk. */
   read(): void {
     const copies = new RecordCopies(ROOM)
-    for (let more = true; more && this.reader !== null; ) {
+    for (let more = true; more && this.reader !== null;) {
       copies.used = 0
       copies.count = 0
       more = this.reader.read(copies)

@@ -75,13 +75,13 @@ class Scene {
   read(): void {
     const image = commandForm(this.newWriter())(new Values(new Arena(), defaultLimits))
     const record = new CopiedRecord()
-    for (let more = true; more && this.reader !== null; ) {
+    for (let more = true; more && this.reader !== null;) {
       const { reader } = this
       copies.used = 0
       copies.count = 0
       more = reader.read(copies)
       this.found += copies.count
-      for (let at = 0; at < copies.used; ) {
+      for (let at = 0; at < copies.used;) {
         at = record.load(copies, at)
         image.head(record, -1, -1)
         this.collections.write(image, record, readRoot(record.valueBytes, record.valueAt))

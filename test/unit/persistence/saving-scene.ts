@@ -142,7 +142,7 @@ export function rdbOf(room: ServerRoom, place: StreamPlace | null = null): Buffe
 /** Loads a file into an empty room. */
 export function load(room: ServerRoom, file: Uint8Array, options: RdbLoaderOptions): RdbLoader {
   const loader = new RdbLoader(room.server, room.server.keyspace.databases, options)
-  for (let at = 0; at < file.length; ) at += loader.push(file, at, Math.min(50_000, file.length - at))
+  for (let at = 0; at < file.length;) at += loader.push(file, at, Math.min(50_000, file.length - at))
   loader.finish()
   return loader
 }

@@ -64,7 +64,7 @@ describe('an image of two threads', () => {
     const bytes = Buffer.concat(written)
     let told = { at: 0, db: -1 }
     let copied = 0
-    for (let at = 0; at <= bytes.length; ) {
+    for (let at = 0; at <= bytes.length;) {
       const size = Math.min(random.below(90_000), bytes.length - at)
       // The main thread knows which entries end in the bytes that it passes on.
       told = ends.findLast(end => end.at <= at + size) ?? told

@@ -19,7 +19,7 @@ test('it has the latest messages whole and without a gap, whatever their sizes',
     )
     let [number, bytes] = [log.keptAfter, 0]
     for (const page of log.pages) {
-      for (let at = page.start; at < page.end; ) {
+      for (let at = page.start; at < page.end;) {
         const { channel, end, text } = log.read(at)
         const isWhole = text.length === sizeOf(++number) && (text.at(-1) ?? number & 255) === (number & 255)
         if (!isWhole || latin1(channel) !== `${number}`) expect.fail(`${number} is damaged after ${n}`)

@@ -133,7 +133,7 @@ describe('a primary that is asked what it is', () => {
     handshake.line(`$${info.length}`)
     const bytes = Buffer.from(`${info}\r\n`)
     let verdict: Verdict = { is: 'more', send: null }
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       expect(handshake.bulkWanted).toBe(bytes.length - at)
       const n = Math.min(piece, handshake.bulkWanted)
       verdict = handshake.bulk(bytes, at, n)

@@ -39,7 +39,7 @@ function room(mode = 'disabled'): ServerRoom {
 
 function load(into: ServerRoom, bytes: Uint8Array, size: number): SyncLoader {
   const loader = new SyncLoader(into.server, () => true)
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += loader.push(bytes, at, Math.min(size, bytes.length - at))
     // A client reads meanwhile, through the same flyweights.
     into.say('HGETALL timed')
@@ -128,7 +128,7 @@ describe('a full sync under maxmemory', () => {
     const flushed = vi.fn(() => true)
     const loader = new SyncLoader(server, flushed)
     let peak = 0
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += loader.push(bytes, at, Math.min(piece, bytes.length - at))
       peak = Math.max(peak, server.usedMemory())
     }

@@ -137,7 +137,7 @@ describe('listpacks', () => {
     for (let p = lpFirst(0); bytes[p] !== 0xff; p = lpNext(bytes, p)) texts.push(read(bytes, p))
     expect(texts).toEqual(['f', '1', 'g', 'hello', 'h', '70000'])
     const back: string[] = []
-    for (let p = bytes.length - 1; p > lpFirst(0); ) back.push(read(bytes, (p = lpPrev(bytes, p))))
+    for (let p = bytes.length - 1; p > lpFirst(0);) back.push(read(bytes, (p = lpPrev(bytes, p))))
     expect(back).toEqual([...texts].reverse())
     expect(lpCount(bytes, 0)).toBe(6)
     expect(lpTotal(bytes, 0)).toBe(bytes.length)

@@ -68,7 +68,7 @@ export class S3Store implements ObjectStore {
     const prefix = this.bucket.prefix + folder
     const query: Record<string, string> = { 'list-type': '2', delimiter: '/', 'max-keys': '1000', prefix }
     const listed: Listed[] = []
-    for (const tokens = new Set(['']); ; ) {
+    for (const tokens = new Set(['']); ;) {
       const page = String(await this.request('GET', '', {}, query))
       if (!/<\/ListBucketResult>|<ListBucketResult[^<>]*\/>/.test(page)) break
       for (const object of elementsIn(page, 'Contents'))

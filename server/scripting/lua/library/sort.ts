@@ -52,7 +52,7 @@ export function* sort(table: Table, order: LuaFunction | null): Task {
     exchange(table, middle, high - 1)
     let up = low
     let down = high - 1
-    for (let rising = true; ; ) {
+    for (let rising = true; ;) {
       if (mustStop(2)) yield
       answer = rising ? before(order, table.at(++up), pivot) : before(order, pivot, table.at(--down))
       if (isTrue(answer === undefined ? yield : answer)) {

@@ -9,7 +9,7 @@ class Room extends ServerRoom {
   /** Runs whole cycles until one finds nothing to do; returns the number of steps. */
   reclaim(): number {
     let steps = 0
-    for (let done = -1; done !== this.server.keyspace.state.expiredFields; ) {
+    for (let done = -1; done !== this.server.keyspace.state.expiredFields;) {
       done = this.server.keyspace.state.expiredFields
       do steps++
       while (this.cycle.step())

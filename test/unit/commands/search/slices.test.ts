@@ -28,7 +28,7 @@ class SlowRoom extends SearchRoom {
 
   /** Gives slices until the client has its reply. */
   finish(between: () => void = () => {}) {
-    for (between(); this.node.search.runner.slice(500); ) between()
+    for (between(); this.node.search.runner.slice(500);) between()
     this.engine.endTurn()
     return this.heard(this.client)
   }

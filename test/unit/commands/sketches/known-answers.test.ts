@@ -17,7 +17,7 @@ const items = (count: number): string[] =>
 function copyInChunks(family: string, key: string): string {
   const hash = createHash('sha1')
   room.say('DEL copy')
-  for (let cursor = '0'; ; ) {
+  for (let cursor = '0'; ;) {
     const reply = room.raw([`${family}.SCANDUMP`, key, cursor])
     const [head, next] = /^\*2\r\n:(\d+)\r\n.*\r\n/.exec(reply)!
     if (next === '0') break

@@ -74,7 +74,7 @@ describe.each([
     writer.eof()
     const file = Buffer.concat(chunks)
     const loader = new SyncLoader(to.server, () => true)
-    for (let at = 0; !loader.done; ) at += loader.push(file, at, Math.min(7, file.length - at))
+    for (let at = 0; !loader.done;) at += loader.push(file, at, Math.min(7, file.length - at))
     loader.commit()
     expect(dump(to).equals(dump(from))).toBe(true)
     expect(to.say('GET other')).toBe('"key"')

@@ -24,7 +24,7 @@ class Refused extends Core {
    */
   pass(ms: number): string[] {
     const said: string[] = []
-    for (const end = this.now + ms; this.now < end; ) {
+    for (const end = this.now + ms; this.now < end;) {
       this.tick(1000)
       if (this.state.saving.asked === this.state.saving.settled) continue
       this.refuse()
