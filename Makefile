@@ -1,5 +1,5 @@
-# Twelve verbs. Every one first installs node_modules when it is missing or older than the lock file; the Node 26
-# that runs everything comes with it, so the host needs only make, npm and any Node from 20 on.
+# Twelve verbs. Every one first installs node_modules when it is missing or older than the lock file; the build of
+# Node that runs everything comes with it. The host needs make, npm and Node 26.
 
 PORT = 6379
 SENTINEL_PORT = 26379

@@ -31,7 +31,7 @@ jobs:
         suite: ${{ fromJSON(inputs.suites || '["short", "long"]') }}
     container:
       # The tests compare with the Redis 7.0 and the clients of Debian 12.
-      image: node:24-bookworm
+      image: node:26-bookworm
       # They make namespaces, and wait for orphaned processes to be reaped.
       options: --privileged --init --shm-size=1g
     steps:

@@ -1,4 +1,4 @@
-/* Finds a Node that can run Holdfast, from a process of Node 20 or later. */
+/* Finds a Node that can run Holdfast, from one that may be too old or lack node:ffi. */
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'

@@ -1,8 +1,8 @@
 # The first lines of each program in the package's "bin"; bundle/programs.ts hides them from JavaScript.
 #
-# Node 20 cannot replace itself with another program, but a shell can. So the process that an init system
-# starts, and whose pid it knows, is the server itself. The Node that came with the package is preferred: it is
-# in the package's node_modules, or in one that the package is in.
+# The shell replaces itself with Node. So the process that an init system starts, and whose pid it knows, is
+# the server itself. The Node that came with the package is preferred: it is in the package's node_modules, or
+# in one that the package is in.
 holdfast_folder=$(command -p readlink -f -- "$0" 2>/dev/null || readlink -f -- "$0")
 holdfast_folder=${holdfast_folder%/dist/cli/?*}
 # npm may have linked that Node for the project's scripts, and skipped the script that undoes it.

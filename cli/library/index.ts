@@ -1,3 +1,3 @@
-/* What `import ... from 'holdfast'` gives, as api.d.ts describes it. This directory must run on Node 20. */
+/* What `import ... from 'holdfast'` gives, as api.d.ts describes it. It must run without node:ffi. */
 export { startAppliance } from './appliance.ts'
 export { startServer } from './server.ts'

@@ -2,7 +2,6 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { afterAll } from 'vitest'
-import { node } from '../../support/programs.ts'
 import { scratchDirectory } from '../../support/scratch.ts'
 import { outputOf, usersEnv } from './processes.ts'
 
@@ -22,8 +21,6 @@ async function installNpm(major) {
   await outputOf('npm', ['install', ...flags, `npm@${NPMS[major]}`], { env })
   for (const name of ['npm', 'npx'])
     symlinkSync(join(bin, `node_modules/npm/bin/${name}-cli.js`), join(bin, name))
-  // npm 12 does not run on Node 20.
-  if (major === 12) symlinkSync(node, join(bin, 'node'))
   return bin
 }
 
