@@ -115,7 +115,9 @@ export async function whileApiIsOutOfReach(work: () => Promise<unknown>): Promis
 
 /** Moves the pod's volume to a small file system, which only its node sees. The next container gets that. */
 export async function shrinkVolume({ uid, node }: Pod, megabytes: number): Promise<void> {
-  const kubelet = (await run('pgrep', ['-f', `^kubelet .*--node-ip 10.200.0.1${node.at(-1)}$`])).trim()
+  // Another cluster on this machine has the same addresses.
+  const pattern = `^kubelet .* ${directory}/state/kubeconfig --node-ip 10.200.0.1${node.at(-1)}$`
+  const kubelet = (await run('pgrep', ['-f', pattern])).trim()
   const script = `cd /var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~local-volume && volume=$(echo pvc-*) &&
     mkdir /run/copy && mount -t tmpfs -o size=${megabytes}m tmpfs /run/copy && cp -aT $volume /run/copy &&
     mount --bind /run/copy $volume && umount /run/copy && rmdir /run/copy`
