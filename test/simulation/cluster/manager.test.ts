@@ -22,7 +22,7 @@ class Release {
 
   constructor(mode: string) {
     this.env = {
-      ...{ HOLDFAST_SERVICE_ACCOUNT: '-', KUBERNETES_SERVICE_HOST: '-', KUBERNETES_SERVICE_PORT: '-' },
+      ...{ HOLDFAST_SERVICE_ACCOUNT: '-', KUBERNETES_SERVICE_HOST: '-', KUBERNETES_SERVICE_PORT: '443' },
       ...{ POD_NAMESPACE: '-', HOLDFAST_FULLNAME: 'r', HOLDFAST_DOMAIN: 'pods', HOLDFAST_PORT: `${PORT}` },
       HOLDFAST_CLUSTER_SERVICE: `r-shard-0-0.pods:${PORT}`,
       HOLDFAST_QUORUM_WRITES: mode,
