@@ -166,7 +166,7 @@ test('a name whose address is silent is looked up again', async () => {
     return '127.0.0.1'
   })
   const port = await serve(() => {})
-  for (let n = 0; n < 2; n++) await open(port, { host: 'moved', timeoutMs: 50 }, names)[1].next(/^down/)
+  await open(port, { host: 'moved', timeoutMs: 50 }, names)[1].next(/^down/)
   expect(asked).toEqual(['moved', 'moved'])
 })
 
