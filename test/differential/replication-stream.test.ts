@@ -33,7 +33,9 @@ class Watched {
     const [, mark] = await this.wire.sees(/\$EOF:(.{40})\r\n/)
     await this.wire.sees(new RegExp(`REDIS00.*${mark}$`, 's'))
     this.wire.received = ''
-    this.wire.send('REPLCONF ACK 0\r\n')
+    // Redis begins the stream at the first ACK after its saving process has ended, and drops a silent replica.
+    const acks = setInterval(() => this.wire.send('REPLCONF ACK 0\r\n'), 100)
+    this.wire.socket.once('close', () => clearInterval(acks))
   }
 
   /** The stream when one client waits and another one wakes it. */
