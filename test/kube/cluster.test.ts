@@ -49,25 +49,7 @@ test('when the proxies are replaced, the client reconnects and no request counts
   expect([wrong, closed > 0]).toEqual([[], true])
 })
 
-test('a primary is deleted with its volume', async () => {
-  const { name } = await primary()
-  await applications.through('primary loses its volume', 'nothing lost', () =>
-    release.deleteWithVolumes(name),
-  )
-})
-
-test('the node of a primary is cut off', async () => {
-  const { node } = await primary()
-  await applications.through('node cut off', 'nothing lost', () =>
-    whileCutOff(node, () => applications.writeMore()),
-  )
-})
-
-test('the node of a primary is drained', async () => {
-  const { node } = await primary()
-  await applications.through('node drained', 'planned', () => whileDrained(node, () => release.settled()))
-})
-
+// This comes before the tests that move pods to other nodes, after which the manager evicts some to spread them.
 test('a fourth shard gets its share and the functions, no pod restarts, and it is removed again', async () => {
   const before = await release.pods()
   for (const pod of await release.settled())
@@ -89,6 +71,25 @@ test('a fourth shard gets its share and the functions, no pod restarts, and it i
   const ids = (pods: typeof before) =>
     pods.filter(({ name }) => !name.includes('-manager-')).map(({ containerId }) => containerId)
   expect(ids(await release.pods())).toEqual(ids(before))
+})
+
+test('a primary is deleted with its volume', async () => {
+  const { name } = await primary()
+  await applications.through('primary loses its volume', 'nothing lost', () =>
+    release.deleteWithVolumes(name),
+  )
+})
+
+test('the node of a primary is cut off', async () => {
+  const { node } = await primary()
+  await applications.through('node cut off', 'nothing lost', () =>
+    whileCutOff(node, () => applications.writeMore()),
+  )
+})
+
+test('the node of a primary is drained', async () => {
+  const { node } = await primary()
+  await applications.through('node drained', 'planned', () => whileDrained(node, () => release.settled()))
 })
 
 test('more servers in each shard, then fewer', async () => {
