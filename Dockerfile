@@ -12,7 +12,7 @@
 # first and takes its signals itself: no shell and no init stands before it. test/integration/helm/image.test.ts
 # carries these steps out in an empty directory.
 
-# That of package.json. For a patched one: --build-arg NODE_VERSION=...
+# For another one: --build-arg NODE_VERSION=...
 ARG NODE_VERSION=26.15.1
 
 FROM node:${NODE_VERSION}-trixie-slim AS build

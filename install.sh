@@ -19,7 +19,6 @@ fi
 
 echo 'Building Holdfast. The first time, this can take a few minutes ...'
 tarball=$(sh "$checkout/bundle/pack.sh" "$home")
-echo "Installing $tarball, with the Node that runs it ..."
-# Shallow: our Node stays inside the package, and is not linked where the project's scripts would find it.
-npm install --install-strategy=shallow "$@" "$home/$tarball"
+echo "Installing $tarball ..."
+npm install "$@" "$home/$tarball"
 echo "Holdfast is installed. To start it, run: $command up"

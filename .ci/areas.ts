@@ -90,7 +90,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['cli/cluster/', '*/cluster/{plan,tool}'],
   ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/'],
   ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
-  ['{bundle/,cli/launch/,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
+  ['{bundle/,shared/io/check-node,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
   ['{grafana,helm/holdfast/files}/', '**/grafana'],
   ['{examples/,docs/without-proxy.md}', 'integration/clients/examples'],
   ['{README,docs/{getting-started,applications,runbook}}.md', 'integration/package/install'],

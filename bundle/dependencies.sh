@@ -4,16 +4,8 @@
 # What npm says is kept for the case that it fails: then its first error is told. It writes
 # node_modules/.package-lock.json last, so an interrupted installation starts again.
 echo 'Installing the dependencies ...'
-if said=$(
-  exec 2>&1
-  npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error &&
-    npm run --silent link-node && touch node_modules/.package-lock.json
-); then
-  sh bundle/check-node.sh && exit 0
-  # Otherwise the next make would skip the check.
-  rm node_modules/.package-lock.json
-  exit 1
-fi
+said=$(npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error 2>&1) &&
+  touch node_modules/.package-lock.json && exit 0
 why=$(printf '%s\n' "$said" | sed -En 's/^npm (ERR!|error) //; /^(code|errno|syscall|path|dest) /d; /./{p;q;}')
 echo "The dependencies could not be installed: $why (npm ci says more)." >&2
 exit 1

@@ -9,9 +9,9 @@ draft=$(mktemp -d)
 trap 'rm -rf "$draft"' EXIT
 trap 'exit 130' HUP INT TERM
 
+node --input-type=module <shared/io/check-node.ts
 [ node_modules/.package-lock.json -nt package-lock.json ] || sh bundle/dependencies.sh >&2
-sh bundle/check-node.sh
-PATH=$PWD/node_modules/.bin:$PATH node bundle/main.ts
+node bundle/main.ts
 # A running server may be writing its compiled code to dist/node_modules.
 tar -cf "$draft/files.tar" --exclude node_modules dist LICENSE README.md package.json
 # The build reads .git itself, and finds no commit in a linked work tree or among packed refs.

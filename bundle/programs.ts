@@ -7,7 +7,7 @@
  * of a worker thread, and becomes a bundle of its own. `createRequire(import.meta.url)('./name.ts')` becomes
  * a part like `import('./name.ts')`, which shares the program's modules, but is loaded synchronously.
  */
-import { chmodSync, cpSync, readFileSync } from 'node:fs'
+import { chmodSync, cpSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { commandDocs } from './command-docs.ts'
@@ -30,13 +30,8 @@ const BUNDLES: Record<string, string> = {
   'shared/io/bundled-modules.ts': 'shared/bundled-modules.js',
 }
 
-/**
- * The programs in the package's "bin": each is a shell script, too, which runs itself with the right Node.
- */
+/** The programs in the package's "bin". */
 const COMMANDS = ['cli/main.ts', 'cli/server.ts', 'cli/sentinel.ts']
-const LAUNCHER = 'cli/launch/launcher.sh'
-/** These are loaded by the user's Node, which may lack process.getBuiltinModule(). */
-const FOR_NODE_20 = [...COMMANDS, 'cli/library/index.ts']
 
 /**
  * All that these load at the start is in one file, also what their later parts use. A name from another file
@@ -47,9 +42,6 @@ const IN_ONE_PIECE = ['server/boot.ts', 'sentinel/boot.ts', 'proxy/boot.ts']
 /** Makes Node run the sources; a bundle uses its counterpart instead. */
 const SOURCES_FORM = 'shared/io/typescript-modules.ts'
 const BUNDLED_FORM = 'shared/io/bundled-modules.ts'
-
-/** Files and directories that the programs read but do not import. They keep their places. */
-const READ = ['LICENSE', 'cli/launch/hide-node.sh']
 
 /** Marks an `import()` that is to become a plain `require`. */
 const AT_ONCE = '__atOnce'
@@ -70,7 +62,7 @@ export async function bundlePrograms(root: string, directory: string): Promise<s
   }
   for (const source of COMMANDS) chmodSync(join(directory, BUNDLES[source]!), 0o755)
   cpSync(join(root, 'cli/library/api.d.ts'), join(directory, 'library/index.d.ts'))
-  for (const path of READ) cpSync(join(root, path), join(directory, path), { recursive: true })
+  cpSync(join(root, 'LICENSE'), join(directory, 'LICENSE'))
   return modules
 }
 
@@ -94,7 +86,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     checks: { pluginTimings: false },
     plugins: [
       inPlace(place),
-      !FOR_NODE_20.includes(source) && lateBuiltins,
+      lateBuiltins,
       usedParts,
       source === 'server/boot.ts' && commandDocs(place.root, AT_ONCE),
     ],
@@ -108,7 +100,7 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
     // The name depends on the content, so a running server still finds its own parts after its files were
     // replaced.
     chunkFileNames: '[name]-[hash].js',
-    postBanner: ({ isEntry }) => (isEntry && COMMANDS.includes(source) ? launcher(place.root) : ''),
+    postBanner: ({ isEntry }) => (isEntry && COMMANDS.includes(source) ? '#!/usr/bin/env node' : ''),
     sourcemap: true,
     sourcemapExcludeSources: true,
     comments: { annotation: false },
@@ -119,13 +111,6 @@ async function bundle(place: Place, source: string, fileName: string): Promise<O
   const chunks = output.filter(each => each.type === 'chunk')
   place.chunks.push(...chunks)
   return chunks
-}
-
-/** For a shell, the second line does nothing; for JavaScript, it begins a comment that hides the script. */
-function launcher(root: string): string {
-  const script = readFileSync(join(root, LAUNCHER), 'utf8')
-  if (script.includes('*/')) throw new Error(`${LAUNCHER} must not contain the end of a JavaScript comment`)
-  return `#!/bin/sh\n':' /*\n${script}*/;`
 }
 
 /**

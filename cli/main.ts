@@ -2,10 +2,10 @@
  * The entry point of `holdfast`. A server or a sentinel starts before the argument library is loaded, so it
  * does not pay for the other subcommands.
  */
-import { launch } from './launch/launch.ts'
+import '../shared/io/check-node.ts'
 import { runNode } from './run-node.ts'
 
-void launch(async args => {
+async function main(args: string[]): Promise<void> {
   const [subcommand, ...rest] = args
   if (subcommand === 'server' || subcommand === 'sentinel' || subcommand === 'proxy')
     return runNode(subcommand, rest)
@@ -13,4 +13,6 @@ void launch(async args => {
   process.on('SIGUSR1', () => {})
   await import('../shared/io/typescript-modules.ts')
   await (await import('./program.ts')).run(args)
-})
+}
+
+void main(process.argv.slice(2))

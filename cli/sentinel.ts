@@ -1,5 +1,5 @@
 /* The entry point of `holdfast-sentinel`. */
-import { launch } from './launch/launch.ts'
+import '../shared/io/check-node.ts'
 import { runNode } from './run-node.ts'
 
-void launch(args => runNode('sentinel', args, process.argv[1]))
+void runNode('sentinel', process.argv.slice(2), process.argv[1])

@@ -1,5 +1,5 @@
 /* The entry point of `holdfast-server`. It keeps its name: a link called redis-sentinel is a sentinel. */
-import { launch } from './launch/launch.ts'
+import '../shared/io/check-node.ts'
 import { runNode } from './run-node.ts'
 
-void launch(args => runNode('server', args, process.argv[1]))
+void runNode('server', process.argv.slice(2), process.argv[1])

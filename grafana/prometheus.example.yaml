@@ -5,8 +5,8 @@ global:
   evaluation_interval: 15s
 
 rule_files:
-  - alerts/alerts.yaml
-  - alerts/recordings.yaml
+  - ../helm/holdfast/files/rules/alerts.yaml
+  - ../helm/holdfast/files/rules/recordings.yaml
 
 alerting:
   alertmanagers:

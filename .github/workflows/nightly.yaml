@@ -25,11 +25,15 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       - run: sh bundle/dependencies.sh
       - name: Ask the simulator for its modes
         id: list
         run: |
-          node_modules/.bin/node --import ./shared/io/typescript-modules.ts --input-type=module -e "
+          node --import ./shared/io/typescript-modules.ts --input-type=module -e "
             import { JOB_MODES } from './test/jobs/simulated/modes.ts'
             import { FAMILIES } from './test/simulation/scenarios/run-plan.ts'
             console.log('names=' + JSON.stringify([...FAMILIES.keys(), ...JOB_MODES.keys()]))" >>"$GITHUB_OUTPUT"
@@ -49,6 +53,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       # Each run takes the next range, far above the seeds of the tests. A re-run keeps its range.
       - name: Simulate
         run: |
@@ -64,6 +72,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       - run: make dist
       - name: Sequences of jobs with real processes
         shell: bash
@@ -92,6 +104,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       - run: make dist
       # At this rate the backups outgrow their limit, and old ones must be deleted.
       # Namespaces and the CPU limit need root. A named shell has pipefail.

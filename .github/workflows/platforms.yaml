@@ -1,4 +1,4 @@
-# The README's test command on the other platforms for which the package brings a Node.
+# The README's test command on macOS and on arm64.
 name: platforms
 
 on:
@@ -21,6 +21,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       # With CI set, the tests that need Linux would count as failed instead of being listed as skipped.
       - run: |
           [ "$RUNNER_OS" = Linux ] || unset CI

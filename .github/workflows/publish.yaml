@@ -21,13 +21,11 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          check-latest: true
       - uses: azure/setup-helm@v4
-      - name: Compare each bundled Node with the Node project's release
-        run: |
-          packages=$(node -p 'Object.entries(require("./package.json").optionalDependencies).map(each => each.join("@")).join(" ")')
-          for package in $packages; do
-            bundle/verify-node.sh "$RUNNER_TEMP/$(npm pack "$package" --loglevel=error --pack-destination "$RUNNER_TEMP")"
-          done
       - name: Build the package and the chart
         env:
           REPOSITORY: git+${{ github.server_url }}/${{ github.repository }}.git

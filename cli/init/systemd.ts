@@ -100,9 +100,12 @@ case $mode in '' | --update | --replace) ;; *) fail 'This takes only --update or
 [ -d /run/systemd/system ] || fail 'This host does not run systemd.'
 program=$(command -v ${program}) ||
   fail 'systemd would not find ${program}: install it for the whole machine, or see init --program.'
-case $(readlink -f "$program") in
-  /home/* | /root/*) fail "$program is in a home directory, which the units cannot read." ;;
-esac
+for file in "$program" $(command -v node); do
+  case $(readlink -f "$file") in
+    /home/* | /root/*) fail "$file is in a home directory, which the units cannot read." ;;
+  esac
+done
+"$program" --version >/dev/null || fail 'The units could not run this: install Node for the whole machine.'
 
 id ${USER} >/dev/null 2>&1 ||
   useradd --system --user-group --home-dir /nonexistent --no-create-home --shell /bin/false ${USER}

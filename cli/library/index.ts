@@ -1,3 +1,3 @@
-/* What `import ... from 'holdfast'` gives, as api.d.ts describes it. It must run without node:ffi. */
+/* What `import ... from 'holdfast'` gives, as api.d.ts describes it. */
 export { startAppliance } from './appliance.ts'
 export { startServer } from './server.ts'

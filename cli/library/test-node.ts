@@ -10,7 +10,6 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { DAEMON_MARK, READY, REPORT_PIPE, readReport } from '../../shared/io/process/daemon-report.ts'
 import { host } from '../appliance/layout.ts'
 import { entryPoint, type Program } from '../become.ts'
-import { findNode } from '../launch/find-node.ts'
 import type { Directives, Server } from './api.d.ts'
 import { configText } from './options.ts'
 import type { Reservation } from './ports.ts'
@@ -164,11 +163,10 @@ export class TestNode implements Server {
   }
 
   #spawn(): Run {
-    const node = findNode()
     // The options of the test's Node, such as loaders and debuggers, are not meant for the server's.
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '', [DAEMON_MARK]: '1' }
     const log = openSync(this.#file('log'), 'a')
-    const child = spawn(node, [entryPoint(this.kind), this.#file('conf')], {
+    const child = spawn(process.execPath, [entryPoint(this.kind), this.#file('conf')], {
       cwd: this.dir,
       detached: true,
       env,

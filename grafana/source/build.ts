@@ -1,7 +1,6 @@
 /*
  * Generates the dashboards for Grafana and the rules for Prometheus. `npm run grafana` writes the files; a
- * test checks that they are up to date. They lie in the chart, where helm warns of links, and `dashboards`
- * and `alerts` in grafana/ are links to them.
+ * test checks that they are up to date. They lie in the chart, below helm/holdfast/files.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -68,19 +67,20 @@ function yaml(value: object): string {
   return document.toString({ lineWidth: 0 })
 }
 
-/** Text by path below grafana/. */
+/** Text by path below helm/holdfast/files. */
 export function generate(): Map<string, string> {
   const files = new Map<string, string>()
   for (const dashboard of dashboards) {
     files.set(`dashboards/${dashboard.name}.json`, `${JSON.stringify(buildDashboard(dashboard), null, 2)}\n`)
   }
   const recorded = recordings.map(({ name, rules }) => ({ name, rules: rules.map(rule => ({ ...rule })) }))
-  files.set('alerts/recordings.yaml', note + yaml({ groups: recorded }))
+  files.set('rules/recordings.yaml', note + yaml({ groups: recorded }))
   const alerts = alertGroups.map(({ name, rules }) => ({ name, rules: rules.map(alertRule) }))
-  files.set('alerts/alerts.yaml', note + yaml({ groups: alerts }))
+  files.set('rules/alerts.yaml', note + yaml({ groups: alerts }))
   return files
 }
 
 if (import.meta.main) {
-  for (const [path, text] of generate()) writeFileSync(join(import.meta.dirname, '..', path), text)
+  const directory = join(import.meta.dirname, '../../helm/holdfast/files')
+  for (const [path, text] of generate()) writeFileSync(join(directory, path), text)
 }

@@ -1,5 +1,5 @@
 /**
- * `node:ffi`, with which Node calls the C library and accesses memory by its address. Each main.ts checks
+ * `node:ffi`, with which Node calls the C library and accesses memory by its address. check-node.ts checks
  * that Node has it. It is loaded on first use, which takes 3 ms.
  */
 type Ffi = typeof import('node:ffi')

@@ -2,8 +2,7 @@
  * The few functions of the C library for which Node has no equivalent: a datagram to a unix socket (used by
  * sd_notify), a higher limit on open files, a lock on a file, a duplicate of a descriptor and whether it
  * has room, disk space reserved for a file, returning memory and cached pages to the system, yielding the
- * processor, and the affinity of threads. If Node cannot open the library, the callers use an alternative or
- * report it.
+ * processor, and the affinity of threads.
  */
 import type { DynamicLibrary } from 'node:ffi'
 import { loadFfi } from './ffi.ts'
@@ -62,40 +61,38 @@ interface Library {
   addressOf(memory: Uint8Array): bigint
 }
 
-let opened: Library | null | undefined
+let opened: Library | undefined
 
-/** Null if this Node cannot call the C library. */
-function calls(): Calls | null {
-  if (opened === undefined) opened = open()
-  return opened?.functions ?? null
+function libc(): Library {
+  opened ??= open()
+  return opened
+}
+
+function calls(): Calls {
+  return libc().functions
 }
 
 /** Loads the library in advance: that takes 1 to 4 ms, which the first call would otherwise need. */
 export function loadLibc(): void {
-  calls()
+  libc()
 }
 
-function open(): Library | null {
-  try {
-    const ffi = loadFfi()
-    const { lib, functions } = ffi.dlopen(null, DEFINITIONS)
-    const address = functions[ERRNO]!() as unknown as bigint
-    const errno = (): number => ffi.getInt32(address, 0)
-    return { lib, functions: functions as unknown as Calls, errno, addressOf: ffi.getRawPointer }
-  } catch {
-    return null
-  }
+function open(): Library {
+  const ffi = loadFfi()
+  const { lib, functions } = ffi.dlopen(null, DEFINITIONS)
+  const address = functions[ERRNO]!() as unknown as bigint
+  const errno = (): number => ffi.getInt32(address, 0)
+  return { lib, functions: functions as unknown as Calls, errno, addressOf: ffi.getRawPointer }
 }
 
 /**
  * Sends one datagram to a unix socket, from this process itself.
  *
  * @param path a path, or `@name` for an abstract socket of Linux
- * @returns false when it was refused; null when the function is not available
+ * @returns false when it was refused
  */
-export function sendDatagram(path: string, bytes: Uint8Array): boolean | null {
+export function sendDatagram(path: string, bytes: Uint8Array): boolean {
   const c = calls()
-  if (c === null) return null
   const address = unixAddress(path)
   const fd = c.socket(AF_UNIX, SOCK_DGRAM, 0)
   if (fd < 0) return false
@@ -134,10 +131,10 @@ export function returnFreedMemory(): void {
  * it. Its contents are lost; a page that it shares with other memory stays. Only Linux does so at once.
  */
 export function returnPages(memory: Uint8Array): void {
-  const c = LINUX ? calls() : null
-  if (c === null) return
+  if (!LINUX) return
+  const c = calls()
   const page = BigInt(c.getpagesize())
-  const address = opened!.addressOf(memory)
+  const address = libc().addressOf(memory)
   const from = ((address + page - 1n) / page) * page
   const to = ((address + BigInt(memory.length)) / page) * page
   if (from < to) c.madvise(from, to - from, MADV_DONTNEED)
@@ -153,7 +150,7 @@ export function disableHugePages(): void {
 
 /** Lets another thread that is ready run on this processor; returns at once if there is none. */
 export function yieldProcessor(): void {
-  calls()?.sched_yield()
+  calls().sched_yield()
 }
 
 type Affinity = (thread: number, bytes: bigint, mask: Uint32Array) => number
@@ -207,9 +204,10 @@ const NO_ROOM = [28, 122, 27]
 export function reserveSpace(fd: number, from: number, length: number): number {
   fallocate ??= findInLinux<Fallocate>('fallocate', ['i32', 'i32', 'i64', 'i64'])
   if (fallocate === null) return -1
+  const { errno } = libc()
   if (fallocate(fd, FALLOC_FL_KEEP_SIZE, BigInt(from), BigInt(length)) === 0) return 0
-  const errno = opened!.errno()
-  return NO_ROOM.includes(errno) ? errno : -1
+  const error = errno()
+  return NO_ROOM.includes(error) ? error : -1
 }
 
 /** A short text that the kernel of macOS has under this name; empty elsewhere. */
@@ -230,7 +228,6 @@ function findInLinux<Call>(name: string, types: Types): Call | null {
 
 /** A function that returns an int; null if this system lacks it. */
 function find<Call>(name: string, types: Types): Call | null {
-  if (calls() === null) return null
   try {
     return loadFfi().dlopen(null, { [name]: { return: 'i32', arguments: types } }).functions[name] as Call
   } catch {
@@ -241,19 +238,19 @@ function find<Call>(name: string, types: Types): Call | null {
 /** Sets the soft and the hard limit on open files of this process; false when the system refuses. */
 export function limitOpenFiles(count: number): boolean {
   const limit = new BigUint64Array([BigInt(count), BigInt(count)])
-  return calls()?.setrlimit(RLIMIT_NOFILE, new Uint8Array(limit.buffer)) === 0
+  return calls().setrlimit(RLIMIT_NOFILE, new Uint8Array(limit.buffer)) === 0
 }
 
 /** Locks an open file for this process, until it is closed; `taken` when another process has the lock. */
 export function lockFile(fd: number): 'locked' | 'taken' | 'unsupported' {
-  if (calls()?.flock(fd, LOCK_AT_ONCE) === 0) return 'locked'
-  return opened?.errno() === EWOULDBLOCK ? 'taken' : 'unsupported'
+  if (calls().flock(fd, LOCK_AT_ONCE) === 0) return 'locked'
+  return libc().errno() === EWOULDBLOCK ? 'taken' : 'unsupported'
 }
 
 /** Whether a write of `PIPE_BUF` bytes to a pipe, socket or terminal would have to wait for its reader. */
 export function wouldBlock(fd: number): boolean {
   const pollfd = new Int32Array([fd, POLLOUT])
-  return calls()?.poll(pollfd, 1n, 0) === 0
+  return calls().poll(pollfd, 1n, 0) === 0
 }
 
 /**
@@ -261,7 +258,7 @@ export function wouldBlock(fd: number): boolean {
  * failure. Like Node's own descriptors, it does not survive a restart of the program.
  */
 export function duplicate(fd: number): number {
-  const copy = calls()?.dup(fd) ?? -1
-  if (copy >= 0) calls()!.ioctl(copy, FIOCLEX)
+  const copy = calls().dup(fd)
+  if (copy >= 0) calls().ioctl(copy, FIOCLEX)
   return copy
 }

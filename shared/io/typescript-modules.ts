@@ -1,13 +1,6 @@
 /*
- * Tells Node that every .ts file of this project is an ES module.
- *
- * The package.json next to each main.ts has no "type" (main.ts explains why), so Node would read every other
- * file there twice: as CommonJS, which fails, then as an ES module, with a warning. The hook sets the format
- * instead; Node's own loader still reads the file and strips the types.
- *
- * Hooks do not apply to worker threads, so threads are started with startWorker(), which loads this file
- * first. Run scripts that import server/ or sentinel/ without main.ts as `node --import
- * ./shared/io/typescript-modules.ts script.ts`.
+ * Runs the sources, where the bundles have bundled-modules.ts. It resolves the project's own imports without
+ * the disk, which shortens a start.
  */
 import { registerHooks } from 'node:module'
 import { Worker, type WorkerOptions } from 'node:worker_threads'
@@ -25,9 +18,6 @@ registerHooks({
     const { parentURL = '' } = context
     const url = specifier.startsWith('.') && isOurs(parentURL) ? new URL(specifier, parentURL).href : ''
     return isOurs(url) ? { url, shortCircuit: true } : nextResolve(specifier, context)
-  },
-  load(url, context, nextLoad) {
-    return nextLoad(url, isOurs(url) ? { ...context, format: 'module-typescript' } : context)
   },
 })
 

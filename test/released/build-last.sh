@@ -17,7 +17,7 @@ if [ ! -f "$built/dist/package.json" ]; then
   draft=$(mktemp -d "$built.XXXXXX")
   trap 'rm -rf "$draft"' EXIT
   git archive "$RELEASED" | tar -x -C "$draft"
-  (cd "$draft" && sh bundle/dependencies.sh && node_modules/.bin/node bundle/main.ts)
+  (cd "$draft" && sh bundle/dependencies.sh && node bundle/main.ts)
   rm -rf "$draft/node_modules" "$built"
   mv "$draft" "$built"
 fi >&2

@@ -2,7 +2,7 @@
  * Has a release write backups/<name>: the store and the files of a cluster of one node, with shared users and
  * settings, and a key.
  *
- *   node_modules/.bin/node test/released/record-backup.ts <checkout> <name>
+ *   node test/released/record-backup.ts <checkout> <name>
  *
  * It needs the ports 17001 and 17002.
  */

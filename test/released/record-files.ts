@@ -1,7 +1,7 @@
 /*
  * Has a release write its files into files/<name>, with contents.json: what that release says they hold.
  *
- *   node_modules/.bin/node test/released/record-files.ts <checkout> <name> [data | quorum | import [first port]]
+ *   node test/released/record-files.ts <checkout> <name> [data | quorum | import [first port]]
  *
  * With `data` it writes only RDB and append only files, with `quorum` only the files of a member of a sync
  * set, with `import` only those of a node that imports slots. The files are as the release wrote them, except

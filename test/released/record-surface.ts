@@ -1,7 +1,7 @@
 /*
  * Adds the surface of a checkout, by default this one after `make dist`, to surface.txt. It removes no line.
  *
- *   node_modules/.bin/node test/released/record-surface.ts [checkout]
+ *   node test/released/record-surface.ts [checkout]
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'

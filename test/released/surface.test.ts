@@ -28,6 +28,6 @@ test('nothing that was released is gone', () => {
 })
 
 test('everything new is listed', () => {
-  const advice = 'To list these, run: make dist && node_modules/.bin/node test/released/record-surface.ts'
+  const advice = 'To list these, run: make dist && node test/released/record-surface.ts'
   expect(without(found, listed), advice).toEqual([])
 })

@@ -51,9 +51,9 @@ function* inFiles(root) {
   yield* named('make variable', matches(read('Makefile'), /^([A-Z_]+) = \w+$/gm))
   yield* named('npm script', Object.keys(JSON.parse(read('package.json')).scripts))
   yield* named('chart value', pathsIn(parse(read('helm/holdfast/values.yaml'))))
-  yield* named('alert', matches(read('grafana/alerts/*.yaml'), /- alert: "(\w+)"/g))
-  yield* named('recorded series', matches(read('grafana/alerts/*.yaml'), /- record: "([\w:]+)"/g))
-  yield* named('dashboard', matches(read('grafana/dashboards/*.json'), /^ {2}"uid": "(.+)"/gm))
+  yield* named('alert', matches(read('helm/holdfast/files/rules/*.yaml'), /- alert: "(\w+)"/g))
+  yield* named('recorded series', matches(read('helm/holdfast/files/rules/*.yaml'), /- record: "([\w:]+)"/g))
+  yield* named('dashboard', matches(read('helm/holdfast/files/dashboards/*.json'), /^ {2}"uid": "(.+)"/gm))
   yield* named('environment', matches(read('{shared,server,sentinel,cli}/**/*.ts'), /\b(HOLDFAST_[A-Z_]+)/g))
   // Names with a hash of the content are parts that only the programs load.
   yield* named(

@@ -1,8 +1,9 @@
-/* Reads the committed dashboards and rules below grafana/ for tests. */
+/* Reads the committed dashboards and rules for tests. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export const grafanaDirectory = join(import.meta.dirname, '../../grafana')
+export const generatedDirectory = join(import.meta.dirname, '../../helm/holdfast/files')
 
 export interface PanelFile {
   id: number
@@ -23,7 +24,7 @@ export interface DashboardFile {
 }
 
 export function readDashboards(): DashboardFile[] {
-  const directory = join(grafanaDirectory, 'dashboards')
+  const directory = join(generatedDirectory, 'dashboards')
   return readdirSync(directory)
     .toSorted()
     .map(name => JSON.parse(readFileSync(join(directory, name), 'utf8')) as DashboardFile)
@@ -38,7 +39,7 @@ export function dashboardQueries(): string[] {
   return [...new Set(targets.map(({ expr }) => expr))]
 }
 
-export const ruleFiles = ['alerts', 'recordings'].map(name => join(grafanaDirectory, `alerts/${name}.yaml`))
+export const ruleFiles = ['alerts', 'recordings'].map(name => join(generatedDirectory, `rules/${name}.yaml`))
 
 /** The query that Grafana would send with every variable set to All and a range of a minute. */
 export function interpolated(expr: string): string {

@@ -7,7 +7,7 @@ import { bundle } from '../../bundle/bundle.ts'
 
 const root = join(import.meta.dirname, '../..')
 
-export const node = join(root, 'node_modules/.bin/node')
+export const node = process.execPath
 
 export type Program = 'server' | 'sentinel' | 'proxy' | 'cli'
 export type Form = 'bundle' | 'sources'

@@ -8,11 +8,17 @@ import { getSystemErrorMap } from 'node:util'
 type Accept = (socket: Socket) => void
 type ListenAddress = { host: string; port: number } | { path: string; mode: number | null }
 
-type CreateHandle = (host: string, port: number, family: 4 | 6, fd: undefined, flags: number) => unknown
+type CreateHandle = (
+  host: string,
+  port: number,
+  family: 4 | 6,
+  fd: undefined,
+  flags: number,
+) => object | number
 /**
  * Node has this function only for internal use; without it an error of listenNow comes too late to be thrown.
  */
-const createHandle = (net as unknown as { _createServerHandle?: CreateHandle })._createServerHandle
+const createHandle = (net as unknown as { _createServerHandle: CreateHandle })._createServerHandle
 
 const IPV6_ONLY = 1
 
@@ -26,8 +32,7 @@ export async function listen(address: ListenAddress, backlog: number, accept: Ac
   const { host, port } = address
   // Node looks up even an IP address, and compiling the regular expression that recognises one takes 5 to 10
   // ms.
-  if (createHandle !== undefined && /^\d+(\.\d+){3}$|:/.test(host))
-    return listenNow(host, port, backlog, accept)
+  if (/^\d+(\.\d+){3}$|:/.test(host)) return listenNow(host, port, backlog, accept)
   return opened(acceptor(accept), { host, port, backlog, ipv6Only: host === '::' })
 }
 
@@ -69,7 +74,7 @@ function opened(server: Server, options: ListenOptions): Promise<Server> {
 export function listenNow(host: string, port: number, backlog: number, accept: Accept): Server {
   const server = acceptor(accept)
   server.on('error', () => {})
-  const handle = createHandle?.(
+  const handle = createHandle(
     host,
     port,
     host.includes(':') ? 6 : 4,
@@ -77,9 +82,8 @@ export function listenNow(host: string, port: number, backlog: number, accept: A
     host === '::' ? IPV6_ONLY : 0,
   )
   if (typeof handle === 'number') throw systemError(handle)
-  if (handle === undefined) server.listen({ host, port, backlog, ipv6Only: host === '::' })
-  else server.listen(handle as object, backlog)
-  if (handle !== undefined && !server.listening) throw systemError(-constants.errno.EADDRINUSE)
+  server.listen(handle, backlog)
+  if (!server.listening) throw systemError(-constants.errno.EADDRINUSE)
   return server
 }
 

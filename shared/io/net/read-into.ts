@@ -1,13 +1,10 @@
 /**
  * Makes accepted sockets read into a buffer of the caller (`onread`). Otherwise Node allocates memory for
  * each read, which also causes full collections. Node offers that option only for sockets that it connects,
- * so both ways here are undocumented; if `HOLDFAST_ONREAD=0` is set or Node has changed, `data` events are
- * used instead.
+ * so both ways here are undocumented.
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net'
 import { handleOf, takeHandle } from './socket-handle.ts'
-
-const USE_ONREAD = process.env.HOLDFAST_ONREAD !== '0'
 
 /** Gets `bytes[0, n)`, which are valid only during the call. */
 export type Reader = (bytes: Uint8Array, n: number) => void
@@ -23,11 +20,10 @@ export function onreadOf(buffer: Uint8Array, read: Reader): OnReadOpts {
 
 /** Returns the socket to use from now on; like `accepted`, it is paused. */
 export function readInto(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
-  const isPlain = !('encrypted' in accepted)
-  const handle = USE_ONREAD ? handleOf(accepted) : null
-  if (handle && isPlain) return rewrap(accepted, buffer, read)
+  if (!('encrypted' in accepted)) return rewrap(accepted, buffer, read)
+  // These are the bytes that arrive during a pause.
   accepted.on('data', (chunk: Buffer) => read(chunk, chunk.length))
-  if (handle) redirect(accepted, buffer, read)
+  redirect(accepted, buffer, read)
   return accepted
 }
 
@@ -42,10 +38,7 @@ function rewrap(accepted: Socket, buffer: Uint8Array, read: Reader): Socket {
 /** Sets the fields that the constructor would have set: a TLS socket cannot give up its handle. */
 function redirect(socket: Socket, buffer: Uint8Array, read: Reader): void {
   const fields = Object.getOwnPropertySymbols(socket)
-  const bufferField = fields.find(field => field.description === 'kBuffer')
-  const callbackField = fields.find(field => field.description === 'kBufferCb')
-  const handle = handleOf(socket)!
-  if (!bufferField || !callbackField || !handle.useUserBuffer) return
+  const field = (name: string): symbol => fields.find(each => each.description === name)!
   const callback = (n: number): boolean => {
     // TLS decrypts all that it has read, also after a pause. Such bytes wait in the stream, in their order.
     if (!socket.readableFlowing || socket.readableLength > 0) {
@@ -54,6 +47,6 @@ function redirect(socket: Socket, buffer: Uint8Array, read: Reader): void {
     read(buffer, n)
     return true
   }
-  Object.assign(socket, { [bufferField]: buffer, [callbackField]: callback })
-  handle.useUserBuffer(buffer)
+  Object.assign(socket, { [field('kBuffer')]: buffer, [field('kBufferCb')]: callback })
+  handleOf(socket)?.useUserBuffer(buffer)
 }

@@ -1,4 +1,4 @@
-/** What we use of the undocumented handle below a socket. Any field may be missing in another Node. */
+/** What we use of the undocumented handle below a socket. */
 import type { Socket } from 'node:net'
 
 interface Handle {
@@ -8,7 +8,7 @@ interface Handle {
   readonly _parent?: Handle
   readStart?(): number
   readStop?(): number
-  useUserBuffer?(buffer: Uint8Array): void
+  useUserBuffer(buffer: Uint8Array): void
 }
 
 type WithHandle = Socket & { _handle?: Handle | null }

@@ -3,18 +3,14 @@
  * once. Messages and log lines are Redis's.
  *
  * The datagrams come from this very process, so `NotifyAccess=main`, the default for Type=notify, accepts
- * them. If Node cannot call the C library, systemd's own program `systemd-notify` sends them; then the unit
- * needs `NotifyAccess=all`.
+ * them.
  *
  * Departs from Redis: upstart is notified when the process is ready, not before.
  */
-import { spawnSync } from 'node:child_process'
 import type { Log } from '../../ports/log.ts'
 import { sendDatagram } from '../libc.ts'
 
 type Supervisor = 'systemd' | 'upstart'
-
-const NOTIFY_MS = 2000
 
 export class Supervision {
   private readonly by: Supervisor | null
@@ -58,7 +54,7 @@ export class Supervision {
   private notify(text: string): void {
     const path = process.env.NOTIFY_SOCKET
     if (this.by !== 'systemd' || path === undefined) return
-    const sent = sendDatagram(path, Buffer.from(`${text}\n`)) ?? viaProgram(text)
+    const sent = sendDatagram(path, Buffer.from(`${text}\n`))
     if (sent || this.complained) return
     this.complained = true
     this.log.warning(`systemd supervision error: ${path} does not take messages`)
@@ -75,12 +71,4 @@ export function supervisor(setting: string): Supervisor | null {
 function complain(setting: string, log: Log): void {
   if (setting === 'upstart') log.warning('upstart supervision requested, but UPSTART_JOB not found!')
   if (setting === 'systemd') log.warning('systemd supervision error: NOTIFY_SOCKET not found!')
-}
-
-function viaProgram(text: string): boolean {
-  const { status } = spawnSync('systemd-notify', ['--no-block', `--pid=${process.pid}`, text], {
-    stdio: 'ignore',
-    timeout: NOTIFY_MS,
-  })
-  return status === 0
 }

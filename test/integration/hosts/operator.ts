@@ -70,6 +70,6 @@ const script = `const answer = await fetch("${url}", { headers: { authorization:
   const sampled = series.every(({ load }) => load.length) && series.some(({ lag }) => lag.length)
   sampled ? console.log(series.length) : process.exit(1)`
 const environment = `TOKEN=$(cat holdfast-hosts/secrets/control-token) ${tls.replace('--cacert ', 'NODE_EXTRA_CA_CERTS=')}`
-const sampled = Number(await insist(`${environment} /opt/node_modules/.bin/node -e '${script}'`))
+const sampled = Number(await insist(`${environment} node -e '${script}'`))
 console.log(JSON.stringify({ counts, again, sampled, status: await healthy() }))
 process.exit()

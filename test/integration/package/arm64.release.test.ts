@@ -1,4 +1,4 @@
-/* A server on the package's Node for arm64, under qemu-user; `.ci/prepare release` installs both. */
+/* A server on a Node for arm64, under qemu-user; `.ci/prepare release` installs both. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { changesOfValues, NEW_VALUES } from '../../support/all-types.ts'

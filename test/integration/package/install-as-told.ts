@@ -20,15 +20,11 @@ export async function installAsTold(major) {
   const said = await here('sh', '-c', command.replace('/path/to/holdfast', '"$CLONE"'))
   expect(said).toSatisfy(output => isShown(stepsOf('docs/getting-started.md')[0], output))
   expect(said).toMatch(/^Building.*run: npx holdfast up$/s)
-  // No link to our Node is among them.
   expect(readdirSync(join(cwd, 'node_modules/.bin'))).toEqual([
     'holdfast',
     'holdfast-sentinel',
     'holdfast-server',
   ])
-  expect(readdirSync(join(cwd, 'node_modules/holdfast/node_modules'))).toContainEqual(
-    expect.stringMatching(/^node-.*64$/),
-  )
   expect(await here('npx', '--no', '--', 'holdfast', '--version')).toMatch(/^holdfast \d/)
   return { cwd, here }
 }

@@ -32,15 +32,9 @@ test(
     const { cwd, options, here } = await project('from-git', 11)
     await here('npm', 'install', '--no-audit', '--no-fund', `git+file://${await repository()}`)
     const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
-    expect(packages).toEqual(['holdfast', expect.stringMatching(/^node-.*64$/)])
+    expect(packages).toEqual(['holdfast'])
     const files = readdirSync(join(cwd, 'node_modules/holdfast'))
     expect(files).toEqual(['LICENSE', 'README.md', 'dist', 'package.json'])
-    // The project's scripts keep their Node, also after npm has looked for missing links.
-    const nodeOfScripts = () => here('npm', 'exec', '--no', '-c', 'node -p process.execPath')
-    const usersNode = await here('node', '-p', 'process.execPath')
-    expect(await nodeOfScripts()).toBe(usersNode)
-    await here('npm', 'install', '--no-audit', '--no-fund')
-    expect(await nodeOfScripts()).toBe(usersNode)
     const holdfast = join(cwd, 'node_modules/.bin/holdfast')
     onTestFinished(() => here(holdfast, 'down'))
     const [port, sentinelPort] = [await freePorts(3), await freePorts(3)]

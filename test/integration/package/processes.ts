@@ -8,9 +8,7 @@ import { expect, vi } from 'vitest'
 
 export const root = join(import.meta.dirname, '../../..')
 
-/**
- * The environment of a user's shell: with the host's Node, and without what make, npm and vitest have added.
- */
+/** The environment of a user's shell, without what make, npm and vitest have added. */
 export const usersEnv = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(

@@ -1,6 +1,5 @@
-/* The package's three programs: how they find their Node, and that they behave like Redis's. */
+/* The package's three programs: they behave like Redis's, and say which Node they need. */
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -15,7 +14,7 @@ import { dirname, join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
-import { ask, isAlive, outputOf, pidAt, root, run, start } from './processes.ts'
+import { ask, outputOf, pidAt, root, run, start } from './processes.ts'
 
 const top = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast programs ')))
 afterAll(() => rmSync(top, { recursive: true }))
@@ -23,7 +22,6 @@ afterAll(() => rmSync(top, { recursive: true }))
 const [holdfast, server, sentinel] = ['main', 'server', 'sentinel'].map(name =>
   join(root, `dist/cli/${name}.js`),
 )
-const nodePackage = join(realpathSync(node), '../..')
 const READY = /Ready to accept connections|Sentinel ID is/
 
 function link(target, path) {
@@ -45,12 +43,6 @@ async function started([program, ...args], more = [], options = {}) {
   return { ...running, cwd, port, pidInFile: () => Number(readFileSync(join(cwd, 'pid'), 'utf8')) }
 }
 
-/** A Node that cannot run a server; like Node 20, it may also be unable to replace itself. */
-function unfitNode({ execve }) {
-  const preload = execve ? [] : ['--import', 'data:text/javascript,delete process.execve']
-  return [node, '--no-experimental-ffi', ...preload]
-}
-
 test.each([
   ['holdfast server', [holdfast, 'server'], [], 'standalone'],
   ['holdfast sentinel', [holdfast, 'sentinel'], [], 'sentinel'],
@@ -58,7 +50,6 @@ test.each([
   ['holdfast-server --sentinel', [server], ['--sentinel'], 'sentinel'],
   ['holdfast-sentinel', [sentinel], [], 'sentinel'],
   ['a link named redis-sentinel', [link(server, join(top, 'redis-sentinel'))], [], 'sentinel'],
-  ['a Node that replaces itself', [...unfitNode({ execve: true }), server], [], 'standalone'],
 ])(
   '%s: the process that was started is the node, and SIGTERM ends it with 0',
   async (_, command, more, mode) => {
@@ -72,40 +63,17 @@ test.each([
   },
 )
 
-test.each([
-  ['holdfast server', [holdfast, 'server']],
-  ['a stand-in', [...unfitNode({ execve: false }), server]],
-])('%s: a daemon reads stdin and outlives the command', async (_, command) => {
+test('a daemon reads stdin and outlives the command', async () => {
   const more = ['--daemonize', 'yes', '--dbfilename', 'a b*.rdb', '-']
-  const { ended, port, pidInFile } = await started(command, more, { input: 'maxmemory 12345678\n' })
+  const { ended, port, pidInFile } = await started([holdfast, 'server'], more, {
+    input: 'maxmemory 12345678\n',
+  })
   expect(await ended).toMatchObject({ code: 0 })
   const pid = pidInFile()
   onTestFinished(() => void process.kill(pid, 'SIGKILL'))
   expect(await pidAt(port)).toBe(pid)
   expect(await ask(port, 'CONFIG', 'GET', 'maxmemory')).toEqual(['maxmemory', '12345678'])
   expect(await ask(port, 'CONFIG', 'GET', 'dbfilename')).toEqual(['dbfilename', 'a b*.rdb'])
-})
-
-test('a Node that cannot replace itself stands in for the server', async () => {
-  const command = [...unfitNode({ execve: false }), holdfast, 'server']
-  const [stopped, killed, crashed, refused] = await Promise.all(
-    [[], [], [], ['--nonsense', '1']].map(more => started(command, more)),
-  )
-  await Promise.all([stopped, killed, crashed].map(each => each.says(READY)))
-
-  // Ctrl-C signals the whole group.
-  await ask(stopped.port, 'SET', 'key', 'value')
-  process.kill(-stopped.child.pid, 'SIGINT')
-  expect(await stopped.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('DB saved on disk') })
-
-  const pid = killed.pidInFile()
-  expect([pid === killed.child.pid, isAlive(pid)]).toEqual([false, true])
-  killed.child.kill('SIGKILL')
-  await expect.poll(() => isAlive(pid)).toBe(false)
-
-  process.kill(crashed.pidInFile(), 'SIGKILL')
-  expect(await crashed.ended).toMatchObject({ signal: 'SIGKILL' })
-  expect(await refused.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('Bad directive') })
 })
 
 test('every subcommand has --help and --version', async () => {
@@ -134,90 +102,30 @@ test.each([
   expect(said).toMatchObject({ code: 1, stdout: '', stderr: `${sentence}\n` })
 })
 
-/** A copy of the package at `path` below a new directory, and its Node's package at `nodePath`. */
-function installed(path, nodePath) {
-  const directory = mkdtempSync(join(top, 'layout'))
-  const filter = source => !/\.map$|node_modules$/.test(source)
-  cpSync(join(root, 'dist'), join(directory, path, 'dist'), { recursive: true, filter })
-  if (nodePath) link(nodePackage, join(directory, nodePath, nodePackage.split('/').at(-1)))
-  // As in /usr/local/bin: a link to a relative link.
-  link(join('..', path, 'dist/cli/main.js'), join(directory, 'bin/holdfast'))
-  return link(join(directory, 'bin/holdfast'), join(directory, 'elsewhere/holdfast'))
-}
+const { engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const needs = `Holdfast needs Node ${engines.node.replace('>=', '')} or later, but ${node}`
+const posingAs = version => [
+  `--import=data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`,
+]
 
-const nothing = { env: { PATH: join(top, 'nothing') } }
-
-test.each([
-  ['npm', 'node_modules/holdfast', 'node_modules'],
-  ['npm --global', 'lib/node_modules/holdfast', 'lib/node_modules/holdfast/node_modules'],
-  ["another package's dependency", 'node_modules/@some/app/node_modules/holdfast', 'node_modules'],
-  [
-    'pnpm',
-    'node_modules/.pnpm/holdfast@1/node_modules/holdfast',
-    'node_modules/.pnpm/holdfast@1/node_modules',
-  ],
-])('the Node of the package is found in the layout of %s', async (_, path, nodePath) => {
-  const program = installed(path, nodePath)
-  const [unfit, ...flags] = unfitNode({ execve: true })
-  expect(await outputOf(program, ['server', '-v'], nothing)).toMatch(/^Redis server v=/)
-  expect(await outputOf(unfit, [...flags, program, 'server', '-v'], nothing)).toMatch(/^Redis server v=/)
-})
-
-const { postinstall } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts
+test.each(['cli/main', 'cli/server', 'cli/sentinel', 'server/main', 'sentinel/main', 'proxy/main'])(
+  '%s.js tells a Node without node:ffi what it needs, in one sentence',
+  async name => {
+    const said = await run(node, ['--no-experimental-ffi', join(root, `dist/${name}.js`), '-v'])
+    const stderr = `${needs} lacks node:ffi or has it switched off.\n`
+    expect(said).toMatchObject({ code: 1, stdout: '', stderr })
+  },
+)
 
 test.each([
-  ['the install script', (_, cwd) => outputOf('sh', ['-c', postinstall], { cwd })],
-  ['without it, a run', async program => expect(await outputOf(program, ['-v'])).toMatch(/^holdfast \d/)],
-])("%s keeps the package's Node from the project's scripts", async (_, hide) => {
-  const program = installed('node_modules/holdfast', 'node_modules')
-  const project = join(program, '../..')
-  cpSync(join(root, 'package.json'), join(project, 'node_modules/holdfast/package.json'))
-  writeFileSync(join(project, 'package.json'), '{}')
-  const linked = link(`../${nodePackage.split('/').at(-1)}/bin/node`, join(project, 'node_modules/.bin/node'))
-  await hide(program, join(project, 'node_modules/holdfast'))
-  expect(readFileSync(linked, 'latin1').slice(0, 24)).toBe('Holdfast keeps npm from ')
-})
-
-test('without a Node of its own, one on the PATH serves, or one sentence says what is missing', async () => {
-  const program = installed('node_modules/holdfast')
-  const [unfit, ...flags] = unfitNode({ execve: true })
-  const onPath = { env: { PATH: dirname(node) } }
-  expect(await outputOf(program, ['-v'], onPath)).toMatch(/^holdfast \d/)
-  expect(await outputOf(unfit, [...flags, program, '-v'], onPath)).toMatch(/^holdfast \d/)
-  expect(await run(program, ['-v'], nothing)).toMatchObject({
-    code: 1,
-    stderr: expect.stringMatching(
-      /^Holdfast needs Node 26 or newer, but there is no node on the PATH.*\.\n$/,
-    ),
-  })
-  expect(await run(unfit, [...flags, program, '-v'], nothing)).toMatchObject({
-    code: 1,
-    stderr: expect.stringMatching(/^Holdfast needs Node 26 .* dependency node-\S+ is not installed: .*\.\n$/),
-  })
-})
-
-test("HOLDFAST_NODE replaces the package's Node, and a wrong one is not passed over", async () => {
-  const script = (name, flags) => {
-    writeFileSync(join(top, name), `#!/bin/sh\necho >"$0.used"\nexec '${node}' ${flags} "$@"\n`, {
-      mode: 0o755,
-    })
-    return join(top, name)
-  }
-  const library = `require(${JSON.stringify(join(root, 'dist/library'))}).startServer().then(each => each.stop())`
-  const [patched, unfit] = [script('patched', ''), script('unfit', '--no-experimental-ffi')]
-  for (const [program, ...args] of [
-    [holdfast, '-v'],
-    [...unfitNode({ execve: true }), holdfast, '-v'],
-    [node, '-e', library],
-  ]) {
-    const using = HOLDFAST_NODE => run(program, args, { env: { ...process.env, HOLDFAST_NODE } })
-    rmSync(`${patched}.used`, { force: true })
-    expect(await using(patched)).toMatchObject({ code: 0, stderr: '' })
-    expect(existsSync(`${patched}.used`)).toBe(true)
-    for (const wrong of [unfit, join(top, 'absent'), top, 'node', '/usr/bin/true'])
-      expect(await using(wrong), wrong).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining('HOLDFAST_NODE must'),
-      })
-  }
+  ['24.20.0', false],
+  ['26.8.2', false],
+  ['26.9.0', true],
+  ['26.10.0', true],
+  ['27.0.0', true],
+])('the scripts of the build check Node %s without reading TypeScript', async (version, isTaken) => {
+  const input = readFileSync(join(root, 'shared/io/check-node.ts'), 'utf8')
+  const said = await run(node, [...posingAs(version), '--no-strip-types', '--input-type=module'], { input })
+  const refusal = { code: 1, stderr: `${needs} is Node ${version}.\n` }
+  expect(said).toMatchObject(isTaken ? { code: 0, stderr: '' } : refusal)
 })

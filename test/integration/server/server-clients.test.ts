@@ -179,9 +179,8 @@ test('MONITOR shows what others ask, secrets aside', async () => {
   )
 })
 
-test.each(['1', '0'])('the same with onread %s', async onread => {
-  const server = spawnBare(['--port', String(port), '--save', ''], { env: { HOLDFAST_ONREAD: onread } })
-  await server.ready()
+test('a long pipeline and a large reply arrive whole', async () => {
+  await launch()
   const redis = new Redis({ port })
   const keys = Array.from({ length: 5000 }, (_, i) => `key:${i}`)
   await Promise.all(keys.map(key => redis.set(key, key.repeat(20))))

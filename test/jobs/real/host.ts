@@ -29,6 +29,7 @@ const OWN = ['etc', 'run', 'var/lib', 'var/cache', 'usr/local/bin']
 /** Not the checkout itself, which may be closed to the units' user. */
 const MOUNT = `set -e
   for d in dist node_modules; do mount --bind "$2/$d" "$1/opt/$d"; done
+  touch "$1/opt/node" && mount --bind '${process.execPath}' "$1/opt/node"
   mount --bind shared /mnt
   for d in opt ${OWN.join(' ')}; do mount --rbind "$1/$d" "/$d"; done`
 /** Programs ask the process that has started their script. */
@@ -171,6 +172,7 @@ export class RealHost implements Host {
     for (const [path, content] of Object.entries(files))
       writeFileSync(this.path(path), `${content}\n`, { mode: 0o755 })
     symlinkSync('/opt/dist/cli/main.js', this.path('usr/local/bin/holdfast'))
+    symlinkSync('/opt/node', this.path('usr/local/bin/node'))
   }
 
   async install(directory: string, mode = ''): Promise<void> {

@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest'
 import { alertGroups, generate, recordings } from '../../../grafana/source/build.ts'
 import {
   type DashboardFile,
+  generatedDirectory,
   grafanaDirectory,
   type PanelFile,
   readDashboards,
@@ -19,10 +20,10 @@ const panelsOf = ({ panels }: DashboardFile) => panels.filter(panel => panel.typ
 test('what is committed is what the sources make: else say `npm run grafana`', () => {
   const made = generate()
   for (const [path, text] of made) {
-    expect(readFileSync(join(grafanaDirectory, path), 'utf8') === text, `${path} is fresh`).toBe(true)
+    expect(readFileSync(join(generatedDirectory, path), 'utf8') === text, `${path} is fresh`).toBe(true)
   }
-  const committed = ['dashboards', 'alerts'].flatMap(directory =>
-    readdirSync(join(grafanaDirectory, directory)).map(name => `${directory}/${name}`),
+  const committed = ['dashboards', 'rules'].flatMap(directory =>
+    readdirSync(join(generatedDirectory, directory)).map(name => `${directory}/${name}`),
   )
   expect(committed.toSorted()).toEqual([...made.keys()].toSorted())
 })

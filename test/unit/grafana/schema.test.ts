@@ -8,7 +8,7 @@ import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { grafanaDirectory } from '../../support/dashboard-files.ts'
+import { generatedDirectory } from '../../support/dashboard-files.ts'
 
 const tsc = join(import.meta.dirname, '../../../node_modules/.bin/tsc')
 const schema = JSON.stringify(join(import.meta.dirname, 'published-schema.ts'))
@@ -38,7 +38,7 @@ function check(texts: Map<string, string>): string[] {
   return stdout.split(/\n(?! )/).filter(Boolean)
 }
 
-const directory = join(grafanaDirectory, 'dashboards')
+const directory = join(generatedDirectory, 'dashboards')
 const files = new Map(readdirSync(directory).map(name => [name, readFileSync(join(directory, name), 'utf8')]))
 
 /** A path in the overview, where the name of a type stands for its first panel; a value; what tsc names. */
