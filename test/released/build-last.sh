@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-readonly RELEASED=${1:-6d9b1604}
+readonly RELEASED=${1:-e5657b6e}
 built="${XDG_CACHE_HOME:-$HOME/.cache}/holdfast/releases/$RELEASED"
 
 if [ ! -f "$built/dist/package.json" ]; then

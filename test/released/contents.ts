@@ -16,7 +16,11 @@ const ITEMS = Array.from({ length: 30 }, (_, n) => `item${n}`)
 const VALUES = {
   string: (ask, key) => ask('GET', key),
   list: (ask, key) => ask('LRANGE', key, 0, -1),
-  set: async (ask, key) => (await ask('SMEMBERS', key)).sort(),
+  set: async (ask, key) => {
+    const names = (await ask('SMEMBERS', key)).sort()
+    const expiries = await ask('SPEXPIRETIME', key, 'MEMBERS', names.length, ...names).catch(() => [])
+    return expiries.some(expiry => expiry > 0) ? [names, expiries] : names
+  },
   zset: (ask, key) => ask('ZRANGE', key, 0, -1, 'WITHSCORES'),
   hash: async (ask, key) => {
     const names = (await ask('HKEYS', key)).sort()
@@ -62,6 +66,7 @@ export async function dataOf(ask) {
       const type = await ask('TYPE', key)
       found[`${db} ${name}`] =
         `${type} ${await ask('PEXPIRETIME', key)} ${brief(await VALUES[type](ask, key))}`
+      if ((await ask('BLESS', 'GET', key).catch(() => [])).length > 0) found[`${db} ${name}`] += ' blessed'
     }
   }
   for (const library of (await ask('FUNCTION LIST WITHCODE').catch(() => [])).map(fieldsOf)) {

@@ -65,6 +65,15 @@ describe.each(readdirSync(files))('the files of %s', release => {
     })
   }
 
+  if (contents.recordedMember !== undefined) {
+    test('the state of a member with a record', async () => {
+      const { ask } = await open(startHoldfast, 'recorded', 'redis.conf')
+      await expect.poll(() => membershipOf(ask)).toEqual(contents.recordedMember)
+      await expect.poll(() => ask('INFO everything')).toContain('deployment_state:confirmed')
+      expect(await ask('INCR confirmed')).toBe(2)
+    })
+  }
+
   if (contents.note === undefined) return
   test("a pod's note of the last primary", async () => {
     const peer = { host: '127.0.0.1', port: await freePorts(1) }

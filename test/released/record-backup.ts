@@ -1,12 +1,12 @@
 /*
  * Has a release write backups/<name>: the store and the files of a cluster of one node, with shared users and
- * settings, and a key.
+ * settings, a library of functions, and a key.
  *
  *   node test/released/record-backup.ts <checkout> <name>
  *
  * It needs the ports 17001 and 17002.
  */
-import { cpSync, mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { run, until } from './tree.ts'
@@ -39,6 +39,7 @@ await ask('CLUSTER ADDSLOTSRANGE 0 16383')
 await until('it serves', () => ask('HSET h f v'))
 await untilArchived()
 await ask('SCRIPT', 'LOAD', 'return 7')
+await ask('FUNCTION', 'LOAD', "#!lua name=lib\nredis.register_function('eight', function() return 8 end)")
 for (const line of [
   'ACL SETUSER shop on >pw ~shop:* +get',
   'CONFIG SET timeout 500',
@@ -49,6 +50,8 @@ for (const line of [
   await ask(line)
 await untilArchived()
 await until('it saves', () => ask('SAVE'))
+const state = async () => readFileSync(join(scratch.path, 'shared-config.state'), 'utf8')
+await until('the last change is saved', async () => (await state()).includes('"name":"timeout"'))
 await stop()
 for (const name of ['dump.rdb', 'shared-config.state'])
   cpSync(join(scratch.path, name), join(top, 'node', name))

@@ -23,6 +23,7 @@ const top = join(import.meta.dirname, 'files', name)
 const complete = existsSync(join(root, 'helm'))
 const hasNewTypes = existsSync(join(root, 'server/values/paged'))
 const hasChunks = existsSync(join(root, 'server/commands/keys/restore-chunk.ts'))
+const hasExpiringMembers = existsSync(join(root, 'server/commands/keys/bless.ts'))
 /** 2100-01-01 */
 const FAR = 4_102_444_800_000
 const contents = { data: {}, configs: {}, sentinels: {} }
@@ -79,6 +80,10 @@ async function fill(ask) {
   if (!hasNewTypes) return
   for (const line of [...NEW_VALUES, ...Array.from({ length: 19 }, (_, n) => changesOfValues(n)).flat()])
     await ask(line)
+  if (!hasExpiringMembers) return
+  await ask('SADD set:expiring a b c')
+  await ask(`SPEXPIREAT set:expiring ${FAR} MEMBERS 1 a`)
+  await ask('BLESS SET list NO-EVICT')
 }
 
 /** Commands for the incremental part of an append only file. */
@@ -87,6 +92,7 @@ async function change(ask) {
   lines.push(`HPEXPIREAT hash ${FAR} FIELDS 1 b`, 'SPOP set:numbers', 'MOVE text 9')
   if (complete) lines.push('XADD stream * f 5', 'XACK stream g 2-1', 'XCLAIM stream g worker 0 1-1')
   if (hasNewTypes) lines.push(...changesOfValues(19))
+  if (hasExpiringMembers) lines.push(`SPEXPIREAT set:expiring ${FAR} MEMBERS 1 b`, 'BLESS SET zset NO-EVICT')
   for (const line of lines) await ask(line)
   if (complete) await ask('EVAL', "redis.call('SET', 'scripted', 1)", 0)
   if (!hasChunks) return
@@ -142,6 +148,10 @@ async function writeConfig(place, lines, save) {
       '-keys',
       '(~b:* +set)',
     )
+  if (hasExpiringMembers) {
+    await ask('ACL SETROLE reader ~shop:* +@read')
+    await ask('ACL SETUSER report on >pw role=reader')
+  }
   if (save) await ask(save)
   await ask('CONFIG REWRITE')
   const names = [...Object.keys(settings), 'replicaof']
@@ -194,6 +204,25 @@ async function writeMember() {
   fakeReboot(join(top, 'quorum'))
 }
 
+/** The same with a record of its members, as `up`, `init` and the chart have. */
+async function writeRecordedMember() {
+  const lines = [
+    'save ""',
+    'appendonly yes',
+    'quorum-min-servers 1',
+    'quorum-writes fsync',
+    'deployment-id one',
+  ]
+  const { ask, stop } = await start('server', 'recorded', 17001, lines)
+  const { quorum_member_id: id } = Object.fromEntries((await membershipOf(ask)).map(line => line.split(':')))
+  const members = [{ kind: 'server', host: '127.0.0.1', port: 17001, role: 'voter', id }]
+  await ask('DEPLOYMENT', 'FOUND', JSON.stringify({ id: 'one', generation: 1, version: 1, members }))
+  await until('it leads', () => ask('SET confirmed 1'))
+  contents.recordedMember = await membershipOf(ask)
+  await stop()
+  fakeReboot(join(top, 'recorded'))
+}
+
 function writeNote() {
   const dataDirectory = join(top, 'pod')
   mkdirSync(dataDirectory)
@@ -229,6 +258,7 @@ const [only, firstPort = 17001] = process.argv.slice(4)
 if (only === undefined || only === 'data') await writeAllData()
 if (only === undefined) await writeOthers()
 if ((only ?? 'quorum') === 'quorum' && existsSync(join(root, 'server/quorum'))) await writeMember()
+if ((only ?? 'quorum') === 'quorum' && hasExpiringMembers) await writeRecordedMember()
 if ((only ?? 'import') === 'import' && existsSync(join(root, 'server/cluster'))) {
   contents.imports = await recordMigration(root, top, Number(firstPort))
 }

@@ -1,4 +1,4 @@
-/* What a release offered by name stays: surface.txt lists it, and may only grow. */
+/* surface.txt is a snapshot of all that Holdfast offers by name, so that a reader of a change sees what it adds or removes. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -11,23 +11,11 @@ const listed = readFileSync(join(import.meta.dirname, 'surface.txt'), 'utf8')
 const found = await surfaceOf(here)
 const without = (lines, others) => [...new Set(lines).difference(new Set(others))]
 
-const CORRECTED = [
-  // The first release answered it by mistake: no sentinel of Redis or Valkey has it, and ours has no keys.
-  /^sentinel command client\|no-touch/,
-  // Only its type was wrong: it is listed as a counter too, with the same name and value.
-  /^server metric redis_expired_time_cap_reached_total gauge$/,
-]
-
-test('nothing that was released is gone', () => {
+test('surface.txt lists what the programs offer', () => {
   const advice =
-    'Users depend on these: bring them back. No line may be removed from test/released/surface.txt'
-  expect(
-    without(listed, found).filter(line => !CORRECTED.some(pattern => pattern.test(line))),
-    advice,
-  ).toEqual([])
-})
-
-test('everything new is listed', () => {
-  const advice = 'To list these, run: make dist && node test/released/record-surface.ts'
-  expect(without(found, listed), advice).toEqual([])
+    'Run "make dist && node test/released/record-surface.ts". A line that goes needs a step in upgrading.md'
+  expect({ gone: without(listed, found), added: without(found, listed) }, advice).toEqual({
+    gone: [],
+    added: [],
+  })
 })

@@ -9,6 +9,11 @@ import { ServerProcess } from '../support/server-process.ts'
 
 export const here = join(import.meta.dirname, '../..')
 
+/** The checkout of the last release, which is built if the cache lacks it. */
+export function lastRelease() {
+  return execFileSync(join(here, 'test/released/build-last.sh'), { encoding: 'utf8' }).trim()
+}
+
 /** The first release has no dist/. */
 export function programOf(root, name) {
   const bundle = join(root, 'dist', name, 'main.js')

@@ -31,7 +31,6 @@ test('the last release is an earlier one, whose files the tests open and from wh
   const [, last, commit] = /^\| ([\d.]+) \| ([0-9a-f]{8}) \|$/m.exec(read('docs/upgrading.md'))!
   expect(last.localeCompare(version, 'en', { numeric: true })).toBe(-1)
   expect(read('test/released/build-last.sh')).toContain(commit)
-  expect(read('test/integration/upgrade/rolling.long.test.ts')).toContain(commit)
   for (const folder of ['files', 'backups'])
     expect(existsSync(join(root, 'test/released', folder, commit)), folder).toBe(true)
 })

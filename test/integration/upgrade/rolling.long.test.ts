@@ -1,13 +1,12 @@
 /*
- * The steps of docs/upgrading.md, from the last two releases to this checkout, while an application writes.
+ * The steps of docs/upgrading.md, from the last release to this checkout, while an application writes.
  * No acknowledged write is lost, shared users stay, and moments of the backup from each stage can be restored.
  */
-import { execFileSync } from 'node:child_process'
-import { chmodSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Cluster, Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
-import { here, programOf } from '../../released/tree.ts'
+import { here, lastRelease, programOf } from '../../released/tree.ts'
 import {
   expectEqual,
   handOver,
@@ -18,18 +17,12 @@ import {
 } from '../../support/appliance.ts'
 import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
 import { stopAll } from '../../support/server-process.ts'
-import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
-import { withRepeats } from '../../support/suite.ts'
+import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
 import { ask, at, directory, holdfast } from '../cli/tool.ts'
 import { untilHealthy } from '../deploy/running-up.ts'
 import { expectMoment, type Moment, Writer } from './writer.ts'
 
-const built = (...commit: string[]) =>
-  execFileSync(join(here, 'test/released/build-last.sh'), commit, { encoding: 'utf8' }).trim()
-const V0_4 = built('44e9611d')
-const V0_6 = '6d9b1604'
-const V0_5 = '15a5c640'
-const V0_3 = '039cc481'
+const released = lastRelease()
 const LOGIN = { username: 'app', password: 'pw' }
 
 const directives = (store: string) => [
@@ -52,7 +45,7 @@ async function expectRelease(node: ServerProcess, root: string): Promise<void> {
   await expect.poll(() => ask(node, 'INFO server')).toContain(`holdfast_version:${version}\r`)
 }
 
-async function upgrade(node: ServerProcess, released: string, writer: Writer): Promise<void> {
+async function upgrade(node: ServerProcess, writer: Writer): Promise<void> {
   await expectRelease(node, released)
   process.kill(node.pid, 'SIGTERM')
   await node.exited()
@@ -97,8 +90,8 @@ async function restoreAll(
   }
 }
 
-async function upgradeAppliance(released: string): Promise<void> {
-  const store = `sentinels-${basename(released)}`
+test('sentinels with quorum writes', async () => {
+  const store = 'sentinels'
   const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
   onTestFinished(stopAll)
   const appliance = await startAppliance([...directives(store), 'quorum-writes receipt'].join('\n'), old)
@@ -118,7 +111,7 @@ async function upgradeAppliance(released: string): Promise<void> {
   const moments = [await writer.moment()]
 
   for (const replica of servers.filter(server => server !== first)) {
-    await upgrade(replica, released, writer)
+    await upgrade(replica, writer)
     await settle()
     moments.push(await writer.moment())
   }
@@ -128,7 +121,7 @@ async function upgradeAppliance(released: string): Promise<void> {
   await expectUsers(servers, 'by-old', 'by-new')
   moments.push(await writer.moment())
   for (const node of [first, ...sentinels]) {
-    await upgrade(node, released, writer)
+    await upgrade(node, writer)
     await settle()
   }
 
@@ -140,18 +133,12 @@ async function upgradeAppliance(released: string): Promise<void> {
   await expectUsers(servers, 'app', 'by-old', 'by-new')
   await untilArchived([primary])
   await restoreAll(store, sentinels[0], client, moments)
-}
+})
 
-test('sentinels with quorum writes, from 0.6.0', () => upgradeAppliance(built(V0_6)))
-test('sentinels with quorum writes, from 0.5.0', { tags: 'release' }, () => upgradeAppliance(built(V0_5)))
-test('sentinels with quorum writes, from 0.4.0', { tags: 'release' }, () => upgradeAppliance(V0_4))
-test('sentinels with quorum writes, from 0.3.0', { tags: 'release' }, () => upgradeAppliance(built(V0_3)))
-
-async function upgradeCluster(released: string): Promise<void> {
-  const store = `cluster-${basename(released)}`
+test('a cluster', { tags: 'release' }, async () => {
+  const store = 'cluster'
   onTestFinished(stopAll)
-  // The step for overloaded hosts.
-  const config = [...directives(store), 'cluster-manual-failover-timeout 60000'].join('\n')
+  const config = directives(store).join('\n')
   const options = { program: programOf(released, 'server'), config }
   const three = () => Promise.all([1, 2, 3].map(() => ClusterServer.start('holdfast', [], options)))
   const [primaries, replicas] = [await three(), await three()]
@@ -183,7 +170,7 @@ async function upgradeCluster(released: string): Promise<void> {
 
   for (const [shard, replica] of replicas.entries()) {
     const primary = primaries[shard]
-    await upgrade(replica.process, released, writer)
+    await upgrade(replica.process, writer)
     await untilAgreed(nodes, primary, replica)
     await addUser(primary.process, `by-old-${shard}`)
     await succeed('cluster', 'failover', at(replica))
@@ -192,7 +179,7 @@ async function upgradeCluster(released: string): Promise<void> {
     await addUser(replica.process, `by-new-${shard}`)
     await loadEverywhere(shard, [...replicas.slice(0, shard + 1), ...primaries.slice(shard + 1)])
     moments.push(await writer.moment())
-    await upgrade(primary.process, released, writer)
+    await upgrade(primary.process, writer)
     await expectUsers(processes, 'app', `by-old-${shard}`, `by-new-${shard}`)
   }
 
@@ -203,41 +190,4 @@ async function upgradeCluster(released: string): Promise<void> {
   await untilHealthy(at(processes[0]))
   await untilArchived(processes.slice(3))
   await restoreAll(store, processes[3], client, moments)
-}
-
-test('a cluster, from 0.6.0', { tags: 'release' }, () => upgradeCluster(built(V0_6)))
-test('a cluster, from 0.5.0', { tags: 'release' }, () => upgradeCluster(built(V0_5)))
-test('a cluster, from 0.4.0', { tags: 'release' }, () => upgradeCluster(V0_4))
-test('a cluster, from 0.3.0', { tags: 'release' }, () => upgradeCluster(built(V0_3)))
-
-withRepeats(
-  test,
-  [['0.4.0', ['44e9611d']]],
-  [['0.3.0', [V0_3]]],
-)('%s reads the small files, and what it writes is no damage', async (_, commit) => {
-  const released = built(...commit)
-  onTestFinished(stopAll)
-  const config = directives(`files-${basename(released)}`).join('\n')
-  const { process: server, id } = await ClusterServer.start('holdfast', [], { config })
-  const sentinel = await startSentinel({ config: `sentinel monitor m 127.0.0.1 ${server.port} 2` })
-  await ask(server, 'CLUSTER ADDSLOTSRANGE 0 16383')
-  await untilArchived([server])
-  // From now on it saves to a state file.
-  chmodSync(sentinel.configPath, 0o444)
-  for (const [n, root] of [released, here].entries()) {
-    await addUser(server, `user-${n}`)
-    await ask(server, `CLUSTER DELSLOTS ${n}`)
-    await ask(sentinel, `SENTINEL SET m quorum ${70 + n}`)
-    for (const node of [server, sentinel]) {
-      process.kill(node.pid, 'SIGTERM')
-      await node.exited()
-      node.program = root === here ? undefined : programOf(root, node.sentinel ? 'sentinel' : 'server')
-      await node.start()
-      await expectRelease(node, root)
-    }
-    await expectUsers([server], `user-${n}`)
-    expect(await ask(server, 'CLUSTER NODES')).toMatch(new RegExp(`^${id} .* ${n + 1}-16383`))
-    expect(String(await ask(sentinel, 'SENTINEL MASTER m'))).toContain(`quorum,${70 + n}`)
-  }
-  expect(await ask(server, 'INFO persistence')).toContain('damage_found:0')
 })

@@ -6,9 +6,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   spec:
     podSelector:
@@ -83,9 +83,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
   spec:
     podSelector:
@@ -156,9 +156,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: manager
   spec:
     podSelector:
@@ -212,9 +212,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
   spec:
     podSelector:
@@ -287,9 +287,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   spec:
     maxUnavailable: 1
@@ -307,9 +307,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
   spec:
     maxUnavailable: 1
@@ -327,9 +327,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
   spec:
     maxUnavailable: 1
@@ -347,9 +347,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -359,9 +359,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -371,9 +371,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: ServiceAccount
@@ -383,9 +383,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   automountServiceAccountToken: false
 - apiVersion: v1
   kind: Secret
@@ -395,9 +395,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   type: servicebinding.io/redis
   data:
     passwordSecret: aG9sZGZhc3QtYXV0aA==
@@ -419,9 +419,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
     annotations:
       argocd.argoproj.io/sync-options: Prune=false,Delete=false
       helm.sh/resource-policy: keep
@@ -436,9 +436,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
 - apiVersion: v1
   kind: ConfigMap
   metadata:
@@ -447,9 +447,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   data:
     wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
@@ -468,9 +468,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
   data:
     servers: |
@@ -510,9 +510,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   data:
     server.conf: |
@@ -542,9 +542,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   rules:
     - apiGroups:
         - discovery.k8s.io
@@ -570,9 +570,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   rules:
     - apiGroups:
         - ""
@@ -644,9 +644,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   rules:
     - apiGroups:
         - ""
@@ -662,9 +662,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   rules:
     - apiGroups:
         - ""
@@ -729,9 +729,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -757,9 +757,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -776,9 +776,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -795,9 +795,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
   roleRef:
     apiGroup: rbac.authorization.k8s.io
     kind: Role
@@ -814,9 +814,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
       holdfast.io/metrics: yes
   spec:
@@ -838,9 +838,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
       holdfast.io/metrics: yes
   spec:
@@ -865,9 +865,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
       holdfast.io/metrics: yes
   spec:
@@ -892,9 +892,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -915,9 +915,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
   spec:
     type: ClusterIP
@@ -937,9 +937,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   spec:
     type: ClusterIP
@@ -960,9 +960,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
   spec:
     type: ClusterIP
@@ -982,9 +982,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: manager
   spec:
     replicas: 1
@@ -1001,7 +1001,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/version: 0.8.0
           app.kubernetes.io/component: manager
       spec:
         terminationGracePeriodSeconds: 10
@@ -1028,7 +1028,7 @@
               requests:
                 cpu: 50m
                 memory: 128Mi
-            image: holdfast:0.7.0
+            image: holdfast:0.8.0
             imagePullPolicy: IfNotPresent
             securityContext:
               allowPrivilegeEscalation: false
@@ -1167,9 +1167,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
   spec:
     replicas: 2
@@ -1187,7 +1187,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/version: 0.8.0
           app.kubernetes.io/component: proxy
       spec:
         terminationGracePeriodSeconds: 20
@@ -1253,7 +1253,7 @@
               - "4096"
               - --tls-auth-clients
               - no
-            image: holdfast:0.7.0
+            image: holdfast:0.8.0
             imagePullPolicy: IfNotPresent
             securityContext:
               allowPrivilegeEscalation: false
@@ -1406,9 +1406,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
   spec:
     serviceName: holdfast-sentinels
@@ -1430,7 +1430,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/version: 0.8.0
           app.kubernetes.io/component: sentinel
         annotations:
           checksum/config: ad9a57081d0ec4198464795689d43ec85fda0dd0d402f29f891597a599ae31a9
@@ -1473,7 +1473,7 @@
               - node
               - /app/kubernetes/main.js
               - sentinel
-            image: holdfast:0.7.0
+            image: holdfast:0.8.0
             imagePullPolicy: IfNotPresent
             securityContext:
               allowPrivilegeEscalation: false
@@ -1652,9 +1652,9 @@
     labels:
       app.kubernetes.io/name: holdfast
       app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.7.0
+      app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.7.0
+      helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
   spec:
     serviceName: holdfast-data
@@ -1676,7 +1676,7 @@
         labels:
           app.kubernetes.io/name: holdfast
           app.kubernetes.io/instance: holdfast
-          app.kubernetes.io/version: 0.7.0
+          app.kubernetes.io/version: 0.8.0
           app.kubernetes.io/component: server
         annotations:
           checksum/config: eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314
@@ -1719,7 +1719,7 @@
               - node
               - /app/kubernetes/main.js
               - server
-            image: holdfast:0.7.0
+            image: holdfast:0.8.0
             imagePullPolicy: IfNotPresent
             securityContext:
               allowPrivilegeEscalation: false
