@@ -5,7 +5,7 @@ export type Kind = 'server' | 'sentinel'
 export type Program = Kind | 'proxy'
 
 /** The file that Node runs for a program: a bundle if this is one, else the source. */
-export function entryPoint(kind: Program): string {
+export function entryPoint(kind: Program | 'cli'): string {
   return join(import.meta.dirname, '..', kind, `main${extname(import.meta.filename)}`)
 }
 

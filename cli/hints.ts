@@ -4,9 +4,10 @@
  * and with the target that they have named. In a pod it is a command of kubectl or helm.
  */
 import { realpathSync } from 'node:fs'
-import { delimiter, dirname, extname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import type { Problem } from '../shared/health/verdict.ts'
 import { shellWord } from '../shared/health/words.ts'
+import { entryPoint } from './become.ts'
 import { chartWay, kubectl, moreMemory, namesStranger } from './pod/chart-ways.ts'
 import { ownRelease, type Release } from './pod/release.ts'
 
@@ -126,7 +127,7 @@ function aimed(words: string[]): string[] {
  * @param isForScript it may run outside this project, where npx would download a package of that name
  */
 export function programWords(isForScript = false): string {
-  const main = join(import.meta.dirname, `main${extname(import.meta.filename)}`)
+  const main = entryPoint('cli')
   if (isForScript) return wayTo(main, process.env, '/')
   program ??= wayTo(main, process.env, process.cwd())
   return program

@@ -4,6 +4,7 @@
  * copy them there from an included file.
  */
 
+import { isLoopbackHost } from '../tools/connect/address.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
 import { storageLines } from '../appliance/layout.ts'
@@ -13,7 +14,6 @@ import { needsNoSaves } from '../tools/settings/save-points.ts'
 import {
   CONFIG_DIRECTORY,
   hasShardProxies,
-  isLoopback,
   type Plan,
   type Service,
   serversIn,
@@ -149,7 +149,7 @@ function shardLines(plan: Plan): string[] {
 
 /** On many hosts their own name stands for a loopback address. */
 function addressesOf(host: string, isName: boolean): string {
-  return isName ? '* -::*' : isLoopback(host) ? host : `${host} 127.0.0.1`
+  return isName ? '* -::*' : isLoopbackHost(host) ? host : `${host} 127.0.0.1`
 }
 
 function commonLines(

@@ -1,5 +1,6 @@
 /* Which processes run on which host, with their ports and paths: from the flags of `holdfast init`. */
 
+import { isLoopbackHost } from '../tools/connect/address.ts'
 import { isIP, isIPv6, SocketAddress } from 'node:net'
 import { BUS_PORT_OFFSET } from '../../server/cluster/names.ts'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
@@ -104,10 +105,6 @@ export function portsOf({ port, controlPort, busPort }: Service): number[] {
   return [port, controlPort, busPort ?? []].flat()
 }
 
-export function isLoopback(host: string): boolean {
-  return /^(127\.[\d.]+|::1|localhost)$/.test(host)
-}
-
 function readHosts(lists: readonly string[]): string[] {
   const hosts = lists.flatMap(list => list.split(',')).map(readHost)
   const twin = hosts.find((host, at) => hosts.indexOf(host) !== at)
@@ -115,8 +112,8 @@ function readHosts(lists: readonly string[]): string[] {
   if (hosts.length < COPIES) {
     throw new Mistake('--hosts needs three hosts or more, so that a majority is left when one fails.')
   }
-  if (hosts.some(isLoopback) && !hosts.every(isLoopback)) {
-    throw new Mistake(`The other hosts cannot reach ${hosts.find(isLoopback)}; name each as they reach it.`)
+  if (hosts.some(isLoopbackHost) && !hosts.every(isLoopbackHost)) {
+    throw new Mistake(`The other hosts cannot reach ${hosts.find(isLoopbackHost)}; name each as they reach it.`)
   }
   if (new Set(hosts.map(isIP)).size > 1) {
     throw new Mistake('--hosts must be all names, all IPv4 addresses or all IPv6 addresses.')

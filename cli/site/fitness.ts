@@ -1,8 +1,8 @@
 /** The checks before two deployments are paired. Each throws a Refusal that names the cause. */
 
+import { isLoopbackHost } from '../tools/connect/address.ts'
 import type { Fields } from '../../shared/health/fields.ts'
 import { hasData, type Member, type Site } from '../deployment/model.ts'
-import { isLoopback } from '../init/plan.ts'
 import { STALE } from '../members/checks.ts'
 import { directivesOf, failureOfCall } from '../operation/directives.ts'
 import type { Operation } from '../operation/operation.ts'
@@ -64,7 +64,7 @@ function refuseUnlike({ server, config }: Candidate, model: Candidate): void {
   const name = ALIKE.find(each => config[each] && model.config[each] && config[each] !== model.config[each])
   if (name !== undefined)
     throw new Refusal(`${one} has ${name} ${config[name]}, and ${other} has ${model.config[name]}`)
-  if (isLoopback(server.host) !== isLoopback(model.server.host))
+  if (isLoopbackHost(server.host) !== isLoopbackHost(model.server.host))
     throw new Refusal(`${one} and ${other} must reach each other, and one of them has a loopback address`)
 }
 

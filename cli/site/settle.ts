@@ -1,11 +1,10 @@
 /** Whether a site has taken up its role. Each function returns what is still missing, or null. */
 
-import { type Member, names, serves } from '../deployment/model.ts'
-import { loadingOf } from '../members/enlist.ts'
+import { names, serves } from '../deployment/model.ts'
+import { lackOfLink } from '../members/site-link.ts'
 import { sentinelsIn } from '../members/settle.ts'
 import type { Operation } from '../operation/operation.ts'
 import { nameOf, silenceOf, troubleOf } from '../operation/refusal.ts'
-import { count } from '../tools/output.ts'
 import { answeringIn, type FoundedSite, follows, leaderOf, mostVoters, silentIn, troubleIn } from './pair.ts'
 
 /** It has a primary, and the sentinels that answer name it. */
@@ -24,21 +23,4 @@ export function lackOfFollowers(op: Operation, site: FoundedSite): string | null
     .find(Boolean)
   if (lack) return lack
   return mostVoters(site, follows) ? null : silenceOf(silentIn(site)[0]!)
-}
-
-export function lackOfLink(op: Operation, server: Member): string | null {
-  if (server.info === null) return silenceOf(server)
-  if (follows(server)) return null
-  return (
-    loadingOf(op, server) ??
-    snapshotFor(op, server) ??
-    `${nameOf(server)} does not follow the active site. ${troubleOf(server)}`
-  )
-}
-
-function snapshotFor(op: Operation, { info }: Member): string | null {
-  const { snapshotKeys: keys, primary } = info!.site ?? {}
-  if (!keys) return null
-  op.advance(`a snapshot at ${primary}`, keys)
-  return `the active primary is writing a snapshot (${count(keys, 'key')})`
 }

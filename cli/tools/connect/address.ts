@@ -96,3 +96,8 @@ function decoded(text: string): string {
     throw new Mistake('The URL has a % that begins no escape; write it as %25.')
   }
 }
+
+/** Of a host as people write it, so also by name. */
+export function isLoopbackHost(host: string): boolean {
+  return /^(127\.[\d.]+|::1|localhost)$/.test(host)
+}
