@@ -5,17 +5,17 @@ import { trim, upperCase } from '../shared/bytes/ascii.ts'
 import { printable } from '../shared/bytes/printable.ts'
 import { readBuild } from '../shared/io/build.ts'
 import { addAppliance } from './appliance/index.ts'
-import { addCluster } from './cluster/index.ts'
-import { settleHelpFlag } from './help-flag.ts'
-import { aimHintsAt, spelled } from './hints.ts'
+import { addCluster } from './commands/cluster.ts'
+import { settleHelpFlag } from './commands/help-flag.ts'
+import { addMembers } from './commands/members.ts'
+import { addTools } from './commands/tools.ts'
+import { asMistake, type Mistake } from './core/errors/mistake.ts'
+import { ports, shell, type ToolPorts, withPorts } from './core/io/ports.ts'
+import { aimHintsAt, spelled } from './core/output/hints.ts'
+import { ownRelease } from './core/pod/release.ts'
 import { addInit } from './init/index.ts'
-import { ports, shell, type ToolPorts, withPorts } from './io/ports.ts'
-import { addMembers } from './members/index.ts'
-import { asMistake, type Mistake } from './mistake.ts'
-import { ownRelease } from './pod/release.ts'
+import { addSite } from './jobs/site/index.ts'
 import { runNode } from './run-node.ts'
-import { addSite } from './site/index.ts'
-import { addTools } from './tools/index.ts'
 
 /** @param args the arguments after the program's name */
 export function run(args: readonly string[], given: ToolPorts = ports()): Promise<void> {
@@ -26,7 +26,7 @@ async function parse(args: readonly string[]): Promise<void> {
   aimHintsAt({ flags: [] })
   try {
     const program = holdfast()
-    if (ownRelease() !== null) (await import('./pod/commands.ts')).settleInPod(program, args)
+    if (ownRelease() !== null) (await import('./commands/pod.ts')).settleInPod(program, args)
     await program.parseAsync(settleHelpFlag(program, args), { from: 'user' })
   } catch (error) {
     const failure: Mistake | CommanderError = error instanceof CommanderError ? error : asMistake(error)

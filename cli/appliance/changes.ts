@@ -1,7 +1,10 @@
 /* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
 import { resolve } from 'node:path'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
-import { commandLine, revertNote } from '../hints.ts'
+import { type Access, accessOf, type Line, topicOf } from '../core/local/access.ts'
+import { keptServers } from '../core/local/directory.ts'
+import type { Layout } from '../core/local/layout.ts'
+import { commandLine, revertNote } from '../core/output/hints.ts'
 import {
   type Contents,
   firstHazards,
@@ -10,15 +13,12 @@ import {
   renamingHazards,
   type Situation,
   withoutData,
-} from '../tools/settings/hazards.ts'
-import type { Setup } from '../tools/settings/setup.ts'
-import { passwordRules, userHazards, userRevert } from '../tools/settings/user-change.ts'
-import { isSecret, setFlag } from '../tools/settings/values.ts'
-import { type Access, accessOf, type Line, topicOf } from './access.ts'
+} from '../jobs/settings/hazards.ts'
+import type { Setup } from '../jobs/settings/setup.ts'
+import { passwordRules, userHazards, userRevert } from '../jobs/settings/user-change.ts'
+import { isSecret, setFlag } from '../jobs/settings/values.ts'
 import { type DirectiveFlags, isBackupPath, topicsSet } from './directives.ts'
-import { keptServers } from './directory.ts'
 import type { LastFlags } from './last-flags.ts'
-import type { Layout } from './layout.ts'
 import { OF_PASSWORDS } from './passwords.ts'
 import { storedContents } from './stored-data.ts'
 import { StoredSetup } from './stored-setup.ts'

@@ -7,23 +7,29 @@ import { join } from 'node:path'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
 import { infosOf } from '../../shared/health/observation.ts'
 import { summarizeSyncSet } from '../../shared/replication/sync-set-summary.ts'
-import { addReplica, create } from '../cluster/grow.ts'
-import { busyIf, untilCluster, untilNone } from '../cluster/job.ts'
-import { replaceShard } from '../cluster/lost-slots.ts'
-import { hasSlots, idsOf, isHeard, shardOf, slotsText } from '../cluster/nodes.ts'
-import { acceptingLoss } from '../cluster/quorum-writes.ts'
-import { shardRow, suspectersOf } from '../cluster/report.ts'
-import { removeNodes } from '../cluster/shrink.ts'
-import { survivorAmong } from '../cluster/stops.ts'
-import { answers, type Cluster, type ClusterNode, type ClusterShard, contactAt } from '../deployment/model.ts'
-import { question } from '../deployment/question.ts'
-import { nowMs, sleep } from '../io/ports.ts'
-import { Mistake } from '../mistake.ts'
-import type { Operation } from '../operation/operation.ts'
-import { attempt } from '../tools/failure.ts'
+import {
+  answers,
+  type Cluster,
+  type ClusterNode,
+  type ClusterShard,
+  contactAt,
+} from '../core/deployment/model.ts'
+import { question } from '../core/deployment/question.ts'
+import { attempt } from '../core/errors/failure.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { nowMs, sleep } from '../core/io/ports.ts'
+import { newNodeMark } from '../core/local/directory.ts'
+import { host, type Layout, type Node } from '../core/local/layout.ts'
+import type { Operation } from '../core/operation/operation.ts'
+import { addReplica, create } from '../jobs/cluster/grow.ts'
+import { busyIf, untilCluster, untilNone } from '../jobs/cluster/job.ts'
+import { replaceShard } from '../jobs/cluster/lost-slots.ts'
+import { hasSlots, idsOf, isHeard, shardOf, slotsText } from '../jobs/cluster/nodes.ts'
+import { acceptingLoss } from '../jobs/cluster/quorum-writes.ts'
+import { shardRow, suspectersOf } from '../jobs/cluster/report.ts'
+import { removeNodes } from '../jobs/cluster/shrink.ts'
+import { survivorAmong } from '../jobs/cluster/stops.ts'
 import { POLL_MS } from './attention.ts'
-import { newNodeMark } from './directory.ts'
-import { host, type Layout, type Node } from './layout.ts'
 
 /** The servers are not asked in one instant, so a single look may be wrong about a halted sync set. */
 export const HALTED_LOOKS = 5

@@ -1,7 +1,6 @@
 /* `holdfast down`: stops the supervisor, or else the nodes that it has left behind. */
 
-import { Mistake } from '../mistake.ts'
-import { until } from '../operation/patience.ts'
+import { Mistake } from '../core/errors/mistake.ts'
 import {
   holdsAppliance,
   keptLayout,
@@ -10,9 +9,10 @@ import {
   removePid,
   resolveDirectory,
   supervisorPid,
-} from './directory.ts'
-import type { Program } from './layout.ts'
-import { flagName, USUAL, type Words } from './wording.ts'
+} from '../core/local/directory.ts'
+import type { Program } from '../core/local/layout.ts'
+import { flagName, USUAL, type Words } from '../core/local/wording.ts'
+import { until } from '../core/operation/patience.ts'
 
 /** Sentinels, replicas and the primary are stopped one after the other, and servers save their data first. */
 const stopPatienceMs = 400_000

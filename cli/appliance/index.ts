@@ -1,9 +1,9 @@
 /* `holdfast up` and `holdfast down`, as subcommands. */
 
 import { type Command, Option } from 'commander'
-import { collect } from '../tools/flags.ts'
+import { collect } from '../core/flags/flags.ts'
+import { USUAL } from '../core/local/wording.ts'
 import type { Given } from './up.ts'
-import { USUAL } from './wording.ts'
 
 type Options = Given & { readonly fromMake?: boolean }
 

@@ -8,8 +8,8 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import { type Infer, pairsOf, parsed, record, text, texts } from '../../shared/replication/schema.ts'
-import { Mistake } from '../mistake.ts'
-import { PRIVATE, replace } from './edit-config.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { PRIVATE, replace } from '../core/local/edit-config.ts'
 
 const savedFlags = record({
   salt: text,

@@ -3,13 +3,14 @@
  * keeps its own unless the user says otherwise: the environment may be meant for other servers.
  */
 
-import { Mistake } from '../mistake.ts'
-import type { Login } from '../tools/connect/address.ts'
-import type { TargetFlags } from '../tools/flags.ts'
-import { accessOf } from './access.ts'
-import { keptPartner } from './identity.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import type { TargetFlags } from '../core/flags/flags.ts'
+import type { Login } from '../core/io/address.ts'
+import { accessOf } from '../core/local/access.ts'
+import { keptPartner } from '../core/local/identity.ts'
+import type { Node } from '../core/local/layout.ts'
+import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
 import type { LastFlags } from './last-flags.ts'
-import type { Node } from './layout.ts'
 import {
   arrangeNodeUser,
   closeControlPorts,
@@ -17,7 +18,6 @@ import {
   hidePasswords,
   setPasswords,
 } from './passwords.ts'
-import { commandFor, type Settings, setting, type Words } from './wording.ts'
 
 export interface LoginFlags
   extends Pick<TargetFlags, 'user' | 'password' | 'sentinelUser' | 'sentinelPassword'> {

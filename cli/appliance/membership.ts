@@ -1,12 +1,12 @@
 /* Makes the record of an appliance with sentinels, and keeps the processes of this run in it. */
 import type { DeploymentMember } from '../../shared/replication/deployment.ts'
-import type { Info } from '../deployment/info.ts'
-import { entryOf } from '../deployment/model.ts'
-import { changeMembers } from '../members/change.ts'
-import { found } from '../members/found.ts'
-import type { Members } from '../members/steps.ts'
-import type { Operation } from '../operation/operation.ts'
-import { host } from './layout.ts'
+import type { Info } from '../core/connect/info.ts'
+import { entryOf } from '../core/deployment/model.ts'
+import { host } from '../core/local/layout.ts'
+import type { Operation } from '../core/operation/operation.ts'
+import { changeMembers } from '../jobs/members/change.ts'
+import { found } from '../jobs/members/found.ts'
+import type { Members } from '../jobs/members/steps.ts'
 
 /**
  * Does what the record needs now, and returns whether there was anything.

@@ -1,18 +1,18 @@
 /* What `holdfast up --shards` says in the directory of an appliance with sentinels (docs/to-shards.md). */
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { programWords, shellWord } from '../hints.ts'
-import { SHARD_PROXY_OFFSET } from '../shard-proxy.ts'
-import { count } from '../tools/output.ts'
-import { accessOf } from './access.ts'
-import { isFree } from './busy-ports.ts'
+import { accessOf } from '../core/local/access.ts'
+import { isFree } from '../core/local/busy-ports.ts'
+import { keptPorts, keptProxyPort, keptShards, supervisorPid } from '../core/local/directory.ts'
+import { controlOffset, host, type Layout, layout, masterName } from '../core/local/layout.ts'
+import { proxyUrl } from '../core/local/local.ts'
+import { SHARD_PROXY_OFFSET } from '../core/local/shard-proxy.ts'
+import { authorityOf } from '../core/local/tls.ts'
+import { commandFor, type Settings, USUAL } from '../core/local/wording.ts'
+import { programWords, shellWord } from '../core/output/hints.ts'
+import { count } from '../core/output/output.ts'
 import { holdsCache } from './cache.ts'
 import type { DirectiveFlags } from './directives.ts'
-import { keptPorts, keptProxyPort, keptShards, supervisorPid } from './directory.ts'
-import { controlOffset, host, type Layout, layout, masterName } from './layout.ts'
-import { proxyUrl } from './local.ts'
-import { authorityOf } from './tls.ts'
-import { commandFor, type Settings, USUAL } from './wording.ts'
 
 /** The first ports that are tried for the cluster. */
 const PORTS = Array.from({ length: 20 }, (_, at) => 7001 + 100 * at)

@@ -1,13 +1,13 @@
 /* The supervisor's connections, which last through restarts of its nodes and changes of their passwords. */
 import { knock } from '../../shared/resp/knock.ts'
-import { Connections } from '../deployment/connections.ts'
-import { refuseAborted } from '../operation/patience.ts'
-import { type Address, addressText, type Login } from '../tools/connect/address.ts'
-import { Declined, type Questioner } from '../tools/connect/questioner.ts'
-import { Session } from '../tools/connect/session.ts'
-import { bareTarget } from '../tools/connect/target.ts'
-import { host, type Layout, masterName, type Node } from './layout.ts'
-import { clientTls } from './tls.ts'
+import { Declined, type Questioner } from '../core/connect/questioner.ts'
+import { Session } from '../core/connect/session.ts'
+import { bareTarget } from '../core/connect/target.ts'
+import { Connections } from '../core/deployment/connections.ts'
+import { type Address, addressText, type Login } from '../core/io/address.ts'
+import { host, type Layout, masterName, type Node } from '../core/local/layout.ts'
+import { clientTls } from '../core/local/tls.ts'
+import { refuseAborted } from '../core/operation/patience.ts'
 
 /** Each refused login is an entry in the node's ACL LOG. */
 const LOG_IN_AGAIN_MS = 2000

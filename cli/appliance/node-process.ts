@@ -9,8 +9,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { entryPoint } from '../become.ts'
-import { removePid, writePid } from './directory.ts'
-import type { Program } from './layout.ts'
+import { removePid, writePid } from '../core/local/directory.ts'
+import type { Program } from '../core/local/layout.ts'
 
 /** A server saves its data before it ends. */
 const stopPatienceMs = 120_000

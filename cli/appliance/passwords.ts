@@ -7,11 +7,11 @@ import { chmodSync, copyFileSync, existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { fromUtf8 } from '../../shared/config/split-args.ts'
-import { Mistake } from '../mistake.ts'
-import { randomPassword } from '../tools/settings/new-password.ts'
-import { Access, accessOf, hashRule, type Line, topicOf } from './access.ts'
-import { markPasswordsEdited, PRIVATE, writeLines, writeSharedState } from './edit-config.ts'
-import { masterName, type Node } from './layout.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { Access, accessOf, hashRule, type Line, topicOf } from '../core/local/access.ts'
+import { markPasswordsEdited, PRIVATE, writeLines, writeSharedState } from '../core/local/edit-config.ts'
+import { masterName, type Node } from '../core/local/layout.ts'
+import { randomPassword } from '../jobs/settings/new-password.ts'
 
 /** The topics that say who may use a node, and how it logs in to the others. */
 const OF_ACCESS =

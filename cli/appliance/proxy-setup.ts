@@ -7,23 +7,31 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'
 import { basename, relative } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { Mistake } from '../mistake.ts'
-import { until } from '../operation/patience.ts'
-import { SHARD_PROXY_OFFSET, SPANNING_WRITES } from '../shard-proxy.ts'
-import { attempt } from '../tools/failure.ts'
-import type { Line } from './access.ts'
-import { isFree } from './busy-ports.ts'
+import { attempt } from '../core/errors/failure.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import type { Line } from '../core/local/access.ts'
+import { isFree } from '../core/local/busy-ports.ts'
+import { keptProxyPort, keptServers } from '../core/local/directory.ts'
+import { writeLines } from '../core/local/edit-config.ts'
+import { identifyProxy } from '../core/local/identity.ts'
+import {
+  controlOffset,
+  host,
+  type Layout,
+  masterName,
+  type Program,
+  proxyIn,
+  proxyOffset,
+} from '../core/local/layout.ts'
+import { proxyUrl } from '../core/local/local.ts'
+import { SHARD_PROXY_OFFSET, SPANNING_WRITES } from '../core/local/shard-proxy.ts'
+import { authorityOf, tlsLines } from '../core/local/tls.ts'
+import type { Words } from '../core/local/wording.ts'
+import { flagName } from '../core/local/wording.ts'
+import { until } from '../core/operation/patience.ts'
 import { holdsCache } from './cache.ts'
-import { keptProxyPort, keptServers } from './directory.ts'
 import { stopOrphans } from './down.ts'
-import { writeLines } from './edit-config.ts'
-import { identifyProxy } from './identity.ts'
-import { controlOffset, host, type Layout, masterName, type Program, proxyIn, proxyOffset } from './layout.ts'
-import { proxyUrl } from './local.ts'
 import type { Supervisor } from './supervisor.ts'
-import { authorityOf, tlsLines } from './tls.ts'
-import type { Words } from './wording.ts'
-import { flagName } from './wording.ts'
 
 const HIGHEST_PORT = 65535 - controlOffset
 const READY_WITHIN_MS = 30_000

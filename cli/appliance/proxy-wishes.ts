@@ -1,10 +1,10 @@
 /* The lines of `--set` that `up` and `init` give to the proxy of a cluster. */
 import { createStore } from '../../proxy/config/directives.ts'
 import { ConfigError } from '../../shared/config/error.ts'
-import { Mistake } from '../mistake.ts'
-import { isOfShardProxy } from '../shard-proxy.ts'
-import { sentence } from '../tools/failure.ts'
-import type { Line } from './access.ts'
+import { sentence } from '../core/errors/failure.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import type { Line } from '../core/local/access.ts'
+import { isOfShardProxy } from '../core/local/shard-proxy.ts'
 
 export function isProxyWish([name = '']: Line): boolean {
   return isOfShardProxy(name)

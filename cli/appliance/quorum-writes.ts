@@ -1,8 +1,8 @@
 /* What `holdfast up` says about quorum writes. */
 import { lossOfPower } from '../../shared/replication/remedies.ts'
 import type { SyncSetSummary } from '../../shared/replication/sync-set-summary.ts'
-import { spelled } from '../hints.ts'
-import { commandFor, type Settings, setting, type Words } from './wording.ts'
+import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
+import { spelled } from '../core/output/hints.ts'
 
 export function explainHalt(settings: Settings, words: Words): string {
   return [

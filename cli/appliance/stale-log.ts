@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, renameSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { utf8 } from '../../shared/config/split-args.ts'
-import { print } from '../tools/output.ts'
-import { Setup } from '../tools/settings/setup.ts'
-import type { Access, Line } from './access.ts'
+import type { Access, Line } from '../core/local/access.ts'
+import { print } from '../core/output/output.ts'
+import { Setup } from '../jobs/settings/setup.ts'
 
 /** Before the lines are written. If they switch the file on, it then begins with the later snapshot. */
 export function setStaleLogAside({ node, lines: present }: Access, lines: readonly Line[]): void {

@@ -10,13 +10,13 @@ import { ManifestError, parseManifest, partsOf } from '../../server/persistence/
 import { withView } from '../../shared/bytes/view.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import { readChecked } from '../../shared/io/disk/checked-files.ts'
-import { scratchEngine } from '../backups/scratch-server.ts'
-import { Mistake } from '../mistake.ts'
-import { sizeArenas } from '../tools/arena-size.ts'
-import { OpenFile } from '../tools/rdb-file.ts'
-import type { Contents } from '../tools/settings/hazards.ts'
-import { Setup } from '../tools/settings/setup.ts'
-import type { Access } from './access.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { sizeArenas } from '../core/files/arena-size.ts'
+import { OpenFile } from '../core/files/rdb-file.ts'
+import type { Access } from '../core/local/access.ts'
+import { scratchEngine } from '../jobs/backups/scratch-server.ts'
+import type { Contents } from '../jobs/settings/hazards.ts'
+import { Setup } from '../jobs/settings/setup.ts'
 
 /** @param setup the directives in force, of which the encodings matter */
 export function storedContents(servers: readonly Access[], setup: Setup): Contents {

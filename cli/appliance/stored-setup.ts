@@ -6,9 +6,9 @@ import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
 import type { SavedState } from '../../server/shared-config/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { parsed, texts } from '../../shared/replication/schema.ts'
-import { Setup } from '../tools/settings/setup.ts'
-import { userWith } from '../tools/settings/user-change.ts'
-import { type Access, type Line, sharedKeyOf } from './access.ts'
+import { type Access, type Line, sharedKeyOf } from '../core/local/access.ts'
+import { Setup } from '../jobs/settings/setup.ts'
+import { userWith } from '../jobs/settings/user-change.ts'
 
 export class StoredSetup {
   readonly setup: Setup

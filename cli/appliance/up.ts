@@ -6,17 +6,11 @@ import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { replacedBackup } from '../../shared/health/sync-set.ts'
 import { hasOwnPrimary } from '../../shared/replication/sites.ts'
-import { describeCache } from '../cache.ts'
-import { aimHintsAt, programWords, shellWord, spelled } from '../hints.ts'
-import { Mistake } from '../mistake.ts'
-import { PARTIAL_COVERAGE } from '../shard-proxy.ts'
-import { STANDING, WAITING } from '../site/words.ts'
-import { attempt } from '../tools/failure.ts'
-import { count, print, table, warn } from '../tools/output.ts'
-import { Access, accessOf, type Line } from './access.ts'
-import { busyPorts } from './busy-ports.ts'
-import { holdsCache, Spares, storeStartsEmpty, wantsCache } from './cache.ts'
-import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
+import { attempt } from '../core/errors/failure.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { Access, accessOf, type Line } from '../core/local/access.ts'
+import { busyPorts } from '../core/local/busy-ports.ts'
+import { describeCache } from '../core/local/cache.ts'
 import {
   becomeSupervisor,
   directoryProblem,
@@ -36,10 +30,9 @@ import {
   restoreConfigs,
   supervisorPid,
   writeFirstConfigs,
-} from './directory.ts'
-import { writeLines } from './edit-config.ts'
-import { applyIdentity } from './identity.ts'
-import { LastFlags } from './last-flags.ts'
+} from '../core/local/directory.ts'
+import { writeLines } from '../core/local/edit-config.ts'
+import { applyIdentity } from '../core/local/identity.ts'
 import {
   busSetting,
   host,
@@ -50,7 +43,16 @@ import {
   type Program,
   portProblem,
   proxyIn,
-} from './layout.ts'
+} from '../core/local/layout.ts'
+import { PARTIAL_COVERAGE } from '../core/local/shard-proxy.ts'
+import { applyTls, authorityOf, type Pems, wishedTls } from '../core/local/tls.ts'
+import { commandFor, flagName, type Settings, setting, USUAL, type Words } from '../core/local/wording.ts'
+import { aimHintsAt, programWords, shellWord, spelled } from '../core/output/hints.ts'
+import { count, print, table, warn } from '../core/output/output.ts'
+import { STANDING, WAITING } from '../core/sites/words.ts'
+import { holdsCache, Spares, storeStartsEmpty, wantsCache } from './cache.ts'
+import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
+import { LastFlags } from './last-flags.ts'
 import {
   applyPasswords,
   describePasswords,
@@ -67,8 +69,6 @@ import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Startup } from './startup.ts'
 import { StoredSetup } from './stored-setup.ts'
 import { Supervisor } from './supervisor.ts'
-import { applyTls, authorityOf, type Pems, wishedTls } from './tls.ts'
-import { commandFor, flagName, type Settings, setting, USUAL, type Words } from './wording.ts'
 
 const starterPollMs = 500
 

@@ -4,9 +4,9 @@
  */
 import { createPrivateKey, type X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import { certificatesIn, HOST_DAYS, newKey, sign } from '../certificates.ts'
-import { randomHex } from '../io/ports.ts'
-import { Mistake } from '../mistake.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { certificatesIn, HOST_DAYS, newKey, sign } from '../core/io/certificates.ts'
+import { randomHex } from '../core/io/ports.ts'
 import type { Output } from './output.ts'
 import { type InitFlags, TLS_FILES } from './plan.ts'
 import { SECRETS } from './secrets.ts'

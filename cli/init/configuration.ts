@@ -4,21 +4,13 @@
  * copy them there from an included file.
  */
 
-import { isLoopbackHost } from '../tools/connect/address.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { quoteIfNeeded, splitArgs } from '../../shared/config/split-args.ts'
-import { storageLines } from '../appliance/layout.ts'
-import { PARTIAL_COVERAGE, SPANNING_WRITES } from '../shard-proxy.ts'
-import { addressText } from '../tools/connect/address.ts'
-import { needsNoSaves } from '../tools/settings/save-points.ts'
-import {
-  CONFIG_DIRECTORY,
-  hasShardProxies,
-  type Plan,
-  type Service,
-  serversIn,
-  TLS_FILES,
-} from './plan.ts'
+import { addressText, isLoopbackHost } from '../core/io/address.ts'
+import { storageLines } from '../core/local/layout.ts'
+import { PARTIAL_COVERAGE, SPANNING_WRITES } from '../core/local/shard-proxy.ts'
+import { needsNoSaves } from '../jobs/settings/save-points.ts'
+import { CONFIG_DIRECTORY, hasShardProxies, type Plan, type Service, serversIn, TLS_FILES } from './plan.ts'
 import type { Secrets } from './secrets.ts'
 import { isWishOf } from './wishes.ts'
 

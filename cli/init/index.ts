@@ -1,10 +1,10 @@
 /* `holdfast init`, as a subcommand. */
 import { type Command, Option } from 'commander'
-import { shell } from '../io/ports.ts'
-import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
-import { wholeNumber } from '../tools/flags.ts'
-import { print } from '../tools/output.ts'
-import { run, tool } from '../tools/subcommand.ts'
+import { wholeNumber } from '../core/flags/flags.ts'
+import { run, tool } from '../core/flags/subcommand.ts'
+import { SENTINEL_PORT, SERVER_PORT } from '../core/io/address.ts'
+import { shell } from '../core/io/ports.ts'
+import { print } from '../core/output/output.ts'
 import type { InitFlags } from './plan.ts'
 
 export function addInit(program: Command): void {

@@ -1,11 +1,11 @@
 /* `holdfast init`: writes a directory for each host, and says what to do with them. It contacts no host. */
 
 import { fromUtf8, splitArgs } from '../../shared/config/split-args.ts'
-import { describeCache } from '../cache.ts'
-import { Mistake } from '../mistake.ts'
-import { count } from '../tools/output.ts'
-import { hazardsOf, refuseHazards } from '../tools/settings/hazards.ts'
-import { Setup } from '../tools/settings/setup.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { describeCache } from '../core/local/cache.ts'
+import { count } from '../core/output/output.ts'
+import { hazardsOf, refuseHazards } from '../jobs/settings/hazards.ts'
+import { Setup } from '../jobs/settings/setup.ts'
 import { firstMembers } from './cache.ts'
 import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'

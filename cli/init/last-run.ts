@@ -1,5 +1,5 @@
 /* What an earlier run of `holdfast init` has left in the output. */
-import type { Layout, LayoutChange } from '../cluster/layout.ts'
+import type { Layout, LayoutChange } from '../jobs/cluster/layout.ts'
 import type { Output } from './output.ts'
 import { COPIES, inShards, PROXY_FILE } from './plan.ts'
 import { installedConfigs } from './systemd.ts'

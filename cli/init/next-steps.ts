@@ -1,6 +1,7 @@
 /* What the operator does with the files of `holdfast init`: found a deployment, or change its hosts. */
-import { programWords, shellWord } from '../hints.ts'
-import { addressText } from '../tools/connect/address.ts'
+
+import { addressText } from '../core/io/address.ts'
+import { programWords, shellWord } from '../core/output/hints.ts'
 import { CA_FILE } from './certificates.ts'
 import { FORMER_FILE, type LastRun } from './last-run.ts'
 import type { Output } from './output.ts'

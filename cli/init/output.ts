@@ -2,9 +2,9 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
-import { revertNote, shellWord } from '../hints.ts'
-import { Mistake } from '../mistake.ts'
-import { orCannot } from '../tools/failure.ts'
+import { orCannot } from '../core/errors/failure.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { revertNote, shellWord } from '../core/output/hints.ts'
 
 const STAGED = '~next'
 

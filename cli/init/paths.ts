@@ -1,5 +1,5 @@
 /* The directives that name a path, and what a server's unit must allow for them. */
-import { Mistake } from '../mistake.ts'
+import { Mistake } from '../core/errors/mistake.ts'
 import { CONFIG_DIRECTORY, type Plan } from './plan.ts'
 
 /** Files that other programs use too. */

@@ -1,19 +1,18 @@
 /* Which processes run on which host, with their ports and paths: from the flags of `holdfast init`. */
 
-import { isLoopbackHost } from '../tools/connect/address.ts'
 import { isIP, isIPv6, SocketAddress } from 'node:net'
 import { BUS_PORT_OFFSET } from '../../server/cluster/names.ts'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
 import { MEMBERS_MAX } from '../../server/quorum/sync-set.ts'
 import { lowerCase, trim } from '../../shared/bytes/ascii.ts'
-import { masterName, proxyOffset } from '../appliance/layout.ts'
 import type { Program } from '../become.ts'
-import { cacheConflict } from '../cache.ts'
-import type { Place } from '../deployment/model.ts'
-import { Mistake } from '../mistake.ts'
-import { SHARD_PROXY_OFFSET } from '../shard-proxy.ts'
-import { SENTINEL_PORT, SERVER_PORT } from '../tools/connect/address.ts'
-import { count } from '../tools/output.ts'
+import type { Place } from '../core/deployment/model.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { isLoopbackHost, SENTINEL_PORT, SERVER_PORT } from '../core/io/address.ts'
+import { cacheConflict } from '../core/local/cache.ts'
+import { masterName, proxyOffset } from '../core/local/layout.ts'
+import { SHARD_PROXY_OFFSET } from '../core/local/shard-proxy.ts'
+import { count } from '../core/output/output.ts'
 
 /** On the hosts, as in examples/deploy. */
 export const CONFIG_DIRECTORY = '/etc/holdfast'
@@ -113,7 +112,9 @@ function readHosts(lists: readonly string[]): string[] {
     throw new Mistake('--hosts needs three hosts or more, so that a majority is left when one fails.')
   }
   if (hosts.some(isLoopbackHost) && !hosts.every(isLoopbackHost)) {
-    throw new Mistake(`The other hosts cannot reach ${hosts.find(isLoopbackHost)}; name each as they reach it.`)
+    throw new Mistake(
+      `The other hosts cannot reach ${hosts.find(isLoopbackHost)}; name each as they reach it.`,
+    )
   }
   if (new Set(hosts.map(isIP)).size > 1) {
     throw new Mistake('--hosts must be all names, all IPv4 addresses or all IPv6 addresses.')

@@ -1,6 +1,7 @@
 /* `holdfast init --renew`: new keys and certificates in the directory of an earlier run, and nothing else. */
-import { shellWord } from '../hints.ts'
-import { Mistake } from '../mistake.ts'
+
+import { Mistake } from '../core/errors/mistake.ts'
+import { shellWord } from '../core/output/hints.ts'
 import { BRIDGE_FILE, CA_FILE, CA_KEY_FILE, renewCertificates } from './certificates.ts'
 import { lastRunIn } from './last-run.ts'
 import { deliveryOf } from './next-steps.ts'

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
-import { Mistake } from '../mistake.ts'
+import { Mistake } from '../core/errors/mistake.ts'
 import { nodeUserLine } from './configuration.ts'
 import { lastRunIn } from './last-run.ts'
 import { Output } from './output.ts'

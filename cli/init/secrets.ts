@@ -2,8 +2,8 @@
 import { lookalikeIn } from '../../shared/config/edited-text.ts'
 import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
 import { DEPLOYMENT_ID } from '../../shared/replication/deployment.ts'
-import { randomHex } from '../io/ports.ts'
-import { Mistake } from '../mistake.ts'
+import { Mistake } from '../core/errors/mistake.ts'
+import { randomHex } from '../core/io/ports.ts'
 import type { Output } from './output.ts'
 import type { InitFlags, Plan } from './plan.ts'
 

@@ -2,11 +2,12 @@
  * A later run for a cluster with other hosts, or another number of shards. The nodes that run keep their
  * hosts and ports as far as they can, so the output remembers which of them form a shard.
  */
-import { changeLayout, type Layout, type LayoutChange } from '../cluster/layout.ts'
-import { placeNodes } from '../cluster/plan.ts'
-import type { Place } from '../deployment/model.ts'
-import { shellWord } from '../hints.ts'
-import { addressText } from '../tools/connect/address.ts'
+
+import type { Place } from '../core/deployment/model.ts'
+import { addressText } from '../core/io/address.ts'
+import { shellWord } from '../core/output/hints.ts'
+import { changeLayout, type Layout, type LayoutChange } from '../jobs/cluster/layout.ts'
+import { placeNodes } from '../jobs/cluster/plan.ts'
 import { formerRunIn, type LastRun } from './last-run.ts'
 import type { Output } from './output.ts'
 import { COPIES, clusterNode, inShards, type Plan } from './plan.ts'

@@ -2,9 +2,10 @@
  * `holdfast init --standby-of`: the second site gets the secrets and the CA of the first, and an ID of its
  * own. What it needs is copied, so later runs work without the flag, and without the other directory.
  */
-import { realPath } from '../hints.ts'
-import { Mistake } from '../mistake.ts'
-import { addressText } from '../tools/connect/address.ts'
+
+import { Mistake } from '../core/errors/mistake.ts'
+import { addressText } from '../core/io/address.ts'
+import { realPath } from '../core/output/hints.ts'
 import { BRIDGE_FILE, CA_FILE, CA_KEY_FILE } from './certificates.ts'
 import { lastRunIn } from './last-run.ts'
 import { Output } from './output.ts'

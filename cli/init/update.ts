@@ -3,10 +3,10 @@
  * where its server may write, so what only a start applies goes through `install.sh --update`, as root.
  */
 import { utf8 } from '../../shared/config/split-args.ts'
-import { programWords, shellWord } from '../hints.ts'
-import { isOfShardProxy } from '../shard-proxy.ts'
-import { Setup } from '../tools/settings/setup.ts'
-import { isSecret } from '../tools/settings/values.ts'
+import { isOfShardProxy } from '../core/local/shard-proxy.ts'
+import { programWords, shellWord } from '../core/output/hints.ts'
+import { Setup } from '../jobs/settings/setup.ts'
+import { isSecret } from '../jobs/settings/values.ts'
 import { CA_FILE } from './certificates.ts'
 import { deliveryOf, targetOf } from './next-steps.ts'
 import type { Output } from './output.ts'

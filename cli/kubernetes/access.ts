@@ -1,8 +1,8 @@
 /** How the chart's pods log in when they use the operations of the tools. */
 import { join } from 'node:path'
 import type { Peer } from '../../shared/io/net/conversation.ts'
-import { bareTarget, type Target } from '../tools/connect/target.ts'
-import type { TargetFlags } from '../tools/flags.ts'
+import { bareTarget, type Target } from '../core/connect/target.ts'
+import type { TargetFlags } from '../core/flags/flags.ts'
 import { peerOf, readSecret, readSecure, readSentinels, required, TLS_FILES } from './pod.ts'
 
 const ANSWER_WITHIN_MS = 5000

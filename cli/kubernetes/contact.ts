@@ -3,8 +3,8 @@
  * would keep all that code in memory for life.
  */
 import { type Answer, Conversation, type Peer } from '../../shared/io/net/conversation.ts'
-import { type Info, readInfo } from '../deployment/info.ts'
-import { Mistake } from '../mistake.ts'
+import { type Info, readInfo } from '../core/connect/info.ts'
+import { Mistake } from '../core/errors/mistake.ts'
 import type { Credentials } from './pod.ts'
 
 export const ANSWER_MS = { quick: 1000, patient: 5000 } as const

@@ -5,7 +5,7 @@
 
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { hasOwnPrimary } from '../../shared/replication/sites.ts'
-import { until } from '../operation/patience.ts'
+import { until } from '../core/operation/patience.ts'
 import { askSentinel, samePeer } from './find-primary.ts'
 import { askServer, isAbroad, isOutside, type LastPrimary, RUNNING } from './last-primary.ts'
 import type { Pod } from './pod.ts'

@@ -10,7 +10,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import type { Peer } from '../../shared/io/net/conversation.ts'
-import { until } from '../operation/patience.ts'
+import { until } from '../core/operation/patience.ts'
 import { ANSWER_MS, contact } from './contact.ts'
 import { askMajority, primaryAbroad, samePeer } from './find-primary.ts'
 import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'

@@ -1,8 +1,8 @@
 /* startAppliance(). */
 
 import { QUORUM_MODES } from '../../server/config/settings.ts'
-import { mostShards } from '../appliance/layout.ts'
-import { cacheConflict } from '../cache.ts'
+import { cacheConflict } from '../core/local/cache.ts'
+import { mostShards } from '../core/local/layout.ts'
 import type * as api from './api.d.ts'
 import { ClusterAppliance } from './cluster-appliance.ts'
 import { hasQuorumWrites, NODES_MAX, REPLICAS } from './defaults.ts'

@@ -1,5 +1,5 @@
 /* What the servers of an appliance are given, with sentinels or in a cluster. */
-import { CACHE_LINES } from '../cache.ts'
+import { CACHE_LINES } from '../core/local/cache.ts'
 import type * as api from './api.d.ts'
 
 export const NODES_MAX = 16

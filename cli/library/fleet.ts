@@ -1,12 +1,12 @@
 /* What all appliances share: their processes, the waits for what those do, and the failover of a shard. */
 
 import { randomBytes } from 'node:crypto'
-import { masterName } from '../appliance/layout.ts'
-import { membersFor } from '../appliance/members.ts'
 import type { Program } from '../become.ts'
-import type { Place } from '../deployment/model.ts'
-import { type Operation, operate } from '../operation/operation.ts'
-import { bareTarget, login, type Target } from '../tools/connect/target.ts'
+import { bareTarget, login, type Target } from '../core/connect/target.ts'
+import type { Place } from '../core/deployment/model.ts'
+import { masterName } from '../core/local/layout.ts'
+import { membersFor } from '../core/local/members.ts'
+import { type Operation, operate } from '../core/operation/operation.ts'
 import type * as api from './api.d.ts'
 import { hasQuorumWrites } from './defaults.ts'
 import { TIMEOUT_MS } from './options.ts'

@@ -4,7 +4,7 @@
 import { inspect } from 'node:util'
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteIfNeeded } from '../../shared/config/split-args.ts'
-import { isOfShardProxy } from '../shard-proxy.ts'
+import { isOfShardProxy } from '../core/local/shard-proxy.ts'
 import type { Directives } from './api.d.ts'
 
 export const TIMEOUT_MS = 60_000

@@ -5,8 +5,8 @@
  * The ports are even, and below those that the kernel hands out. Whoever listens on the odd port after one
  * owns it, which works across processes and ends with the owner.
  */
-import { isFree, listenOn } from '../appliance/busy-ports.ts'
-import { host } from '../appliance/layout.ts'
+import { isFree, listenOn } from '../core/local/busy-ports.ts'
+import { host } from '../core/local/layout.ts'
 
 const LOWEST = 10_000
 const PAIRS = 2000

@@ -53,6 +53,35 @@ const floors: Record<string, string[][]> = {
     ['warm-up'],
     ['io'],
   ],
+  cli: [
+    ['become.ts', 'core/errors'],
+    ['core/io'],
+    ['core/pod'],
+    ['core/output'],
+    ['core/flags'],
+    ['core/local'],
+    ['core/connect'],
+    ['core/files'],
+    ['core/deployment'],
+    ['core/operation'],
+    ['core/sites'],
+    ['jobs/check'],
+    ['jobs/settings'],
+    ['jobs/members'],
+    ['jobs/failover'],
+    ['jobs/site'],
+    ['jobs/cluster'],
+    ['jobs/status'],
+    ['jobs/backups'],
+    ['jobs/restore'],
+    ['jobs/import'],
+    ['jobs/verify'],
+    ['jobs/drill'],
+    ['jobs/prompt'],
+    ['kubernetes', 'library', 'appliance'],
+    ['init'],
+    ['commands'],
+  ],
   proxy: [['config'], ['core'], ['control'], ['io']],
   sentinel: [['core'], ['config'], ['engine'], ['info'], ['commands'], ['node'], ['control'], ['io']],
 }
@@ -71,12 +100,16 @@ function floorOf(path: string): { part: string; floor: number } | undefined {
 /** The floors that contain the data, the lowest first. */
 const data = ['server/memory/', 'server/values/', 'server/rdb/', 'server/keyspace/']
 
+/** What the users of the jobs may import. They share a floor, and never import each other. */
+const toJobs = ['cli/become.ts', 'cli/core/', 'cli/jobs/', 'server/', 'sentinel/', 'proxy/', 'shared/']
+
 /** Of the project's own files, a file whose path starts with `from` may import only those below `only`. */
 const directions = [
   { from: 'shared/', only: ['shared/'] },
   { from: 'server/', only: ['server/', 'shared/'] },
   { from: 'sentinel/', only: ['sentinel/', 'shared/'] },
   { from: 'proxy/', only: ['proxy/', 'shared/'] },
+  ...['cli/kubernetes/', 'cli/library/', 'cli/appliance/'].map(from => ({ from, only: [from, ...toJobs] })),
   { from: 'server/memory/', only: ['server/memory/', 'shared/bytes/'] },
   { from: 'server/values/', only: ['server/memory/', 'server/values/', 'shared/'] },
   { from: 'server/rdb/', only: ['server/memory/', 'server/values/', 'server/rdb/', 'shared/'] },

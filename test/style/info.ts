@@ -1,12 +1,12 @@
 /*
- * The tools and the pods know INFO only as the types of cli/deployment/info.ts, which has the fallbacks for
+ * The tools and the pods know INFO only as the types of cli/core/connect/info.ts, which has the fallbacks for
  * Redis, Valkey and earlier releases.
  */
 import { lineOf, type Node, type Source, type Violation, walk } from './source.ts'
 
-const PARSER = 'cli/deployment/info.ts'
+const PARSER = 'cli/core/connect/info.ts'
 /** It completes the text of INFO, which it passes on to shared/health. */
-const QUESTION = 'cli/deployment/question.ts'
+const QUESTION = 'cli/core/deployment/question.ts'
 
 /** Of shared/health/fields.ts. */
 const TEXT_READERS = ['parseInfo', 'linesOf', 'listedReplicas', 'keyCount', 'isOurs', 'isSentinel', 'product']

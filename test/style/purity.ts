@@ -47,7 +47,8 @@ export function purity(source: Source): Violation[] {
   return found
 }
 
-const jobs = /^cli\/(deployment|operation|members|site|cluster|backups|tools)\//
+const jobs =
+  /^cli\/(core\/(?!io\/|local\/|pod\/|output\/hints)|jobs\/(?!import\/|drill\/)|commands\/(?!pod|memory-guard))/
 const outsidePorts =
   /node:(timers|dns)|\b(Date|performance)\.now|new Date\(\)|\bset(Timeout|Interval)\(|\bprocess\.(env|std)\w*/
 
@@ -56,7 +57,7 @@ export function toolsUsePorts({ path, text }: Source): Violation[] {
   if (!jobs.test(path)) return []
   return text.split('\n').flatMap((line, at) => {
     const [word] = outsidePorts.exec(line) ?? []
-    return word ? [{ where: `${path}:${at + 1}`, what: `${word} instead of cli/io/ports.ts` }] : []
+    return word ? [{ where: `${path}:${at + 1}`, what: `${word} instead of cli/core/io/ports.ts` }] : []
   })
 }
 

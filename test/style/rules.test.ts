@@ -21,8 +21,8 @@ function impurities(code: string, path = pure): string[] {
 }
 
 test.each(['Date.now()', "import 'node:timers'", 'process.stdout'])('a job may not have %s', code => {
-  expect(toolsUsePorts(parseSource('cli/site/example.ts', code))).toHaveLength(1)
-  expect(toolsUsePorts(parseSource('cli/io/example.ts', code))).toEqual([])
+  expect(toolsUsePorts(parseSource('cli/jobs/site/example.ts', code))).toHaveLength(1)
+  expect(toolsUsePorts(parseSource('cli/core/io/example.ts', code))).toEqual([])
 })
 
 test.each([
@@ -42,16 +42,16 @@ test.each([
   'const { quorum_state: state } = answer',
   'info.raw.role',
   "quorum.state === 'leader'",
-  "import { parseInfo } from '../../shared/health/fields.ts'",
+  "import { parseInfo } from '../../../shared/health/fields.ts'",
 ])('only the parser of INFO may have %s', code => {
-  expect(typedInfo(parseSource('cli/site/example.ts', code))).toHaveLength(1)
-  expect(typedInfo(parseSource('cli/deployment/info.ts', code))).toEqual([])
+  expect(typedInfo(parseSource('cli/jobs/site/example.ts', code))).toHaveLength(1)
+  expect(typedInfo(parseSource('cli/core/connect/info.ts', code))).toEqual([])
   expect(typedInfo(parseSource('server/site/example.ts', code))).toEqual([])
 })
 
 test.each(['info.link.isUp', 'row.library_name', 'reports(info.raw)', 'printJson({ used_memory: 1 })'])(
   'a tool may have %s',
-  code => expect(typedInfo(parseSource('cli/site/example.ts', code))).toEqual([]),
+  code => expect(typedInfo(parseSource('cli/jobs/site/example.ts', code))).toEqual([]),
 )
 
 describe('ASCII only', () => {

@@ -1,9 +1,10 @@
 /** The steps of `helm test` in cluster mode. */
-import { servingCluster } from '../../cluster/job.ts'
-import { infoOf } from '../../cluster/nodes.ts'
-import { clusterProblems } from '../../cluster/problems.ts'
-import type { Cluster } from '../../deployment/model.ts'
-import { type Operation, operate } from '../../operation/operation.ts'
+
+import type { Cluster } from '../../core/deployment/model.ts'
+import { type Operation, operate } from '../../core/operation/operation.ts'
+import { servingCluster } from '../../jobs/cluster/job.ts'
+import { infoOf } from '../../jobs/cluster/nodes.ts'
+import { clusterProblems } from '../../jobs/cluster/problems.ts'
 import { targetOf } from '../access.ts'
 import { peerOf, required, requiredNumber } from '../pod.ts'
 
@@ -57,8 +58,8 @@ export function clusterSteps(
 /** @param url without it, a cluster client writes */
 async function takeWrites(cluster: Cluster, op: Operation, url?: string): Promise<string | null> {
   // A restore uses the other steps, and needs no ioredis.
-  const { checkWrites } = await import('../../drill/exercise.ts')
-  const { directWay, wayAtUrl } = await import('../../drill/ways.ts')
+  const { checkWrites } = await import('../../jobs/drill/exercise.ts')
+  const { directWay, wayAtUrl } = await import('../../jobs/drill/ways.ts')
   return checkWrites(op, cluster, [
     url ? wayAtUrl(url, cluster, op.target) : (await directWay(cluster, op.target))!,
   ])

@@ -1,8 +1,7 @@
 /** Which pod is which node of the cluster, from what the pods have said. Nothing here talks to one. */
 import type { NodeLine } from '../../../server/cluster/nodes-file.ts'
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
-import { knows } from '../../cluster/nodes.ts'
-import { clusterOf, ownLine } from '../../deployment/cluster.ts'
+import { clusterOf, ownLine } from '../../core/deployment/cluster.ts'
 import {
   answers,
   type Cluster,
@@ -10,8 +9,9 @@ import {
   contactAt,
   type Server,
   unheard,
-} from '../../deployment/model.ts'
-import { Mistake } from '../../mistake.ts'
+} from '../../core/deployment/model.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
+import { knows } from '../../jobs/cluster/nodes.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
 export interface AskedPod extends Server {

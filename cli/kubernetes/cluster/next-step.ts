@@ -2,9 +2,9 @@
  * What the manager does next, as a function of the StatefulSets and of what their pods say. The order is what
  * keeps the slots safe: a shard is kept from deletion before it gets any, and deleted after it has none.
  */
-import { openSlots } from '../../cluster/legacy-move.ts'
-import { idsOf, infoOf, isHeard, isLinked, lackOfAgreement, lackOfService } from '../../cluster/nodes.ts'
-import { planOf } from '../../cluster/reshard.ts'
+import { openSlots } from '../../jobs/cluster/legacy-move.ts'
+import { idsOf, infoOf, isHeard, isLinked, lackOfAgreement, lackOfService } from '../../jobs/cluster/nodes.ts'
+import { planOf } from '../../jobs/cluster/reshard.ts'
 import { isAsWanted, type Members, memberAt } from '../members/wanted.ts'
 import { type HeardPod, heardOf, type Inventory, podOf } from './inventory.ts'
 import { findings, type Loss, ownersIn, type Repair, silence } from './repairs.ts'

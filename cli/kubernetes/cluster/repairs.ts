@@ -4,12 +4,12 @@
  * alone never leads to a command that could lose data.
  */
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
-import { hasSlots, idsOf, isHeard, knows, shardOf } from '../../cluster/nodes.ts'
-import { survivorAmong } from '../../cluster/stops.ts'
-import { hasQuorumWrites } from '../../cluster/sync-sets.ts'
-import { has } from '../../deployment/cluster.ts'
-import type { ClusterNode, ClusterShard } from '../../deployment/model.ts'
-import { Mistake } from '../../mistake.ts'
+import { has } from '../../core/deployment/cluster.ts'
+import type { ClusterNode, ClusterShard } from '../../core/deployment/model.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
+import { hasSlots, idsOf, isHeard, knows, shardOf } from '../../jobs/cluster/nodes.ts'
+import { survivorAmong } from '../../jobs/cluster/stops.ts'
+import { hasQuorumWrites } from '../../jobs/cluster/sync-sets.ts'
 import { type AskedPod, type HeardPod, type Inventory, isRemoved, isReplaced, podOf } from './inventory.ts'
 import type { ShardSet } from './stateful-sets.ts'
 

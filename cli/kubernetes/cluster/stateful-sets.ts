@@ -1,5 +1,5 @@
 /** The StatefulSets of a cluster's shards, in the Kubernetes API. */
-import { Mistake } from '../../mistake.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
 import type { Api } from '../api.ts'
 
 /** On the first shard: how many the release wants. */

@@ -3,7 +3,7 @@
  * 200 while nothing is left to do, and otherwise says what, so `helm --wait` and Argo CD wait for a change.
  */
 import { createServer } from 'node:http'
-import { sleep } from '../../io/ports.ts'
+import { sleep } from '../../core/io/ports.ts'
 import { ShardKeeper } from '../cluster/shard-keeper.ts'
 import { required, requiredNumber } from '../pod.ts'
 import { Reconciler } from './reconciler.ts'

@@ -2,10 +2,10 @@
  * The manager's part that takes a release to what its values and Secrets ask for. It keeps what it has
  * reached in the state, and nothing else of weight, so it may be killed at any moment.
  */
-import { Connections } from '../../deployment/connections.ts'
-import { serversOf } from '../../deployment/model.ts'
-import { survey } from '../../deployment/survey.ts'
-import { sleep } from '../../io/ports.ts'
+import { Connections } from '../../core/deployment/connections.ts'
+import { serversOf } from '../../core/deployment/model.ts'
+import { survey } from '../../core/deployment/survey.ts'
+import { sleep } from '../../core/io/ports.ts'
 import { releaseTarget } from '../access.ts'
 import { Api } from '../api.ts'
 import { Roster } from '../members/roster.ts'

@@ -7,11 +7,11 @@
  * 3. When the applications have had their time, the state lists no other, and the processes drop the old.
  */
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
-import { answers, type Member } from '../../deployment/model.ts'
-import { Mistake } from '../../mistake.ts'
-import { operate } from '../../operation/operation.ts'
-import { directiveOf } from '../../tools/settings/everywhere.ts'
-import { addPasswords, removePasswords, usePasswords } from '../../tools/settings/rotation.ts'
+import { answers, type Member } from '../../core/deployment/model.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
+import { operate } from '../../core/operation/operation.ts'
+import { directiveOf } from '../../jobs/settings/everywhere.ts'
+import { addPasswords, removePasswords, usePasswords } from '../../jobs/settings/rotation.ts'
 import { releaseTarget } from '../access.ts'
 import { type PodsPlan, planForPods } from '../password.ts'
 import type { State } from '../state/state.ts'

@@ -3,7 +3,7 @@
  * volumes and goes with the release, so it tells a new release from one that has lost its data.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Mistake } from '../../mistake.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
 import { Api } from '../api.ts'
 import { required } from '../pod.ts'
 

@@ -1,7 +1,7 @@
 /** What a record should list, given the pods of the release or of a shard. */
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
-import { entryOf } from '../../deployment/model.ts'
+import { entryOf } from '../../core/deployment/model.ts'
 
 export type Members = readonly DeploymentMember[]
 

@@ -1,6 +1,6 @@
 /** `main.ts site`: `holdfast site`, aimed at this pod's release with its logins and certificates. */
 import { Command } from 'commander'
-import { addSite } from '../../site/index.ts'
+import { addSite } from '../../jobs/site/index.ts'
 import { targetFlagsOf } from '../access.ts'
 
 export async function runSite(env: NodeJS.ProcessEnv, args: readonly string[]): Promise<void> {

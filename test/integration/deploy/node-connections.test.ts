@@ -1,8 +1,8 @@
 /* How the supervisor of `holdfast up` finds a login, and keeps it. */
 import { expect, onTestFinished, test } from 'vitest'
-import { layout } from '../../../cli/appliance/layout.ts'
 import { NodeConnections } from '../../../cli/appliance/node-connections.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 import { startServer } from '../../support/servers.ts'
 
 test('it passes over a user that may not ask, and tries the others when its own loses that right', async () => {

@@ -39,7 +39,7 @@ test.skipIf(obstacle())("an appliance's processes are known by their directories
   const fd = openSync(path, 'w')
   onTestFinished(() => closeSync(fd))
   const ask = `[it.commandLine, it.workingDirectory, it.openFiles].map(ask => ask(${process.pid}))`
-  expect(evaluate('/proc/$$', 'cli/io/processes.ts', ask)).toEqual([
+  expect(evaluate('/proc/$$', 'cli/core/io/processes.ts', ask)).toEqual([
     expect.stringContaining('node'),
     process.cwd(),
     expect.arrayContaining([path]),

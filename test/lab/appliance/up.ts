@@ -3,7 +3,7 @@ import { execFile, execFileSync, spawn } from 'node:child_process'
 import { existsSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Layout, layout, type Program, proxyOffset } from '../../../cli/appliance/layout.ts'
+import { type Layout, layout, type Program, proxyOffset } from '../../../cli/core/local/layout.ts'
 import { until } from '../clock.ts'
 
 const cli = join(import.meta.dirname, '../../../dist/cli/main.js')

@@ -1,6 +1,6 @@
 // Three servers whose files can be damaged: those of a deployment of the lab, or of a plain `holdfast up`.
 
-import { host, type Node } from '../../../cli/appliance/layout.ts'
+import { host, type Node } from '../../../cli/core/local/layout.ts'
 import type { Medium } from '../../support/harms.ts'
 import { Appliance } from '../appliance/appliance.ts'
 import { Connection } from '../appliance/connection.ts'

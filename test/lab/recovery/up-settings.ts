@@ -1,7 +1,7 @@
 // The directives that `holdfast up` gives a new server, taken from its own code so that the lab follows it.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { applyDirectives } from '../../../cli/appliance/directives.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
 import type { System } from '../systems.ts'
 
 export const controlPort = 9379

@@ -2,7 +2,7 @@
 import { appendFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BACKUPS } from '../../../cli/appliance/layout.ts'
+import { BACKUPS } from '../../../cli/core/local/layout.ts'
 import { now } from '../clock.ts'
 import type { Options } from '../options.ts'
 import { startTable } from '../recovery/parts.ts'

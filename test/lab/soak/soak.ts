@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { BACKUPS, host, masterName, type Node, proxyIn } from '../../../cli/appliance/layout.ts'
+import { BACKUPS, host, masterName, type Node, proxyIn } from '../../../cli/core/local/layout.ts'
 import { privateBytes } from '../../benchmark/process-usage.ts'
 import { Connection } from '../appliance/connection.ts'
 import { kill, pidOf, proxyPort, startUp, type Up } from '../appliance/up.ts'

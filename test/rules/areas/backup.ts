@@ -10,12 +10,12 @@ export const rules: Rule[] = [
   ofCluster(
     "a slot that has moved key by key is in the first moment of its source's history",
     /No shard has a backup of the slots 3300/,
-    ['cli/backups/rebuild.ts', 'if (merge.unseen.length > 0)', 'if (false)'],
+    ['cli/jobs/backups/rebuild.ts', 'if (merge.unseen.length > 0)', 'if (false)'],
   ),
   ofCluster(
     "a slot that has moved in part is in the first moment of its source's history",
     /the keys: expected \[ 1,/,
-    ['cli/backups/rebuild.ts', 'if (beginningMs <= merge.horizonMs)', 'if (merge.missing.length === 0)'],
+    ['cli/jobs/backups/rebuild.ts', 'if (beginningMs <= merge.horizonMs)', 'if (merge.missing.length === 0)'],
   ),
   ofRetention(
     'a restart of all is no gap if the new primary has first copied a mark from before it',

@@ -129,7 +129,7 @@ export const rules: Rule[] = [
     [INTRODUCTIONS, 'this.quorum.switchOff()', ''],
   ),
   stray('an address is removed although a member moves there meanwhile', /the voters/, [
-    'cli/members/change.ts',
+    'cli/jobs/members/change.ts',
     'movedSince(first, last)',
     '[]',
   ]),

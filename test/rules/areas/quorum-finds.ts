@@ -150,10 +150,10 @@ export const rules: Rule[] = [
   ofShard(
     'fix finds the latest data at a former primary that has not become a replica',
     /refused QUORUM ACCEPT-LOSS.* has later data/,
-    ['cli/deployment/cluster.ts', '|| shareSyncSet(info, infoOf(each))', ''],
+    ['cli/core/deployment/cluster.ts', '|| shareSyncSet(info, infoOf(each))', ''],
   ),
   ofShard('a newcomer meets nodes again that have forgotten it', /has not met/, [
-    'cli/cluster/grow.ts',
+    'cli/jobs/cluster/grow.ts',
     '&& knows(other, node.id)',
     '',
   ]),
@@ -175,7 +175,7 @@ export const rules: Rule[] = [
   ofShard(
     'a slot whose move fails after a failover of its source is still served',
     /the key that has moved: expected '-MOVED/,
-    ['cli/cluster/legacy-move.ts', 'shardOf(cluster, source.id)?.primary ?? source', 'source'],
+    ['cli/jobs/cluster/legacy-move.ts', 'shardOf(cluster, source.id)?.primary ?? source', 'source'],
   ),
   ofShard('a replica whose own request was lost takes over when its primary asks', /a replica serves/, [
     'server/cluster/core/manual-failover.ts',

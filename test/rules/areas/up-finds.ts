@@ -33,7 +33,7 @@ export const rules: Rule[] = [
     'false',
   ]),
   mend('a clock that is set back does not make the beginning of a history look damaged', /the damage/, [
-    'cli/backups/shard-history.ts',
+    'cli/jobs/backups/shard-history.ts',
     'snapshotsWithin(orphan, firsts).length === 0',
     'true',
   ]),

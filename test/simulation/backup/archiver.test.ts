@@ -1,8 +1,8 @@
 /* Who archives, and what can be restored, in scenarios with three servers. */
 import { expect, test } from 'vitest'
-import { choices } from '../../../cli/backups/choice.ts'
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { choices } from '../../../cli/jobs/backups/choice.ts'
+import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'

@@ -2,10 +2,11 @@
  * The part of a run in which the servers archive to a store that fails at times.
  * Afterwards random moments are restored, and compared with what the clients were told.
  */
-import { Owners } from '../../../cli/backups/owners.ts'
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
-import { Mistake } from '../../../cli/mistake.ts'
+
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { Owners } from '../../../cli/jobs/backups/owners.ts'
+import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
 import { listAt, stringAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { describe } from '../checkers/operation.ts'

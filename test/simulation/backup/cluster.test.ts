@@ -1,8 +1,8 @@
 /* Restores of a cluster while its slots move, with clocks that differ. */
 import { expect, test } from 'vitest'
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
-import { indexesIn } from '../../../cli/tools/restore/indexes.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
+import { indexesIn } from '../../../cli/jobs/restore/indexes.ts'
 import { stringAt } from '../checkers/data.ts'
 import { idOf } from '../cluster/shards.ts'
 import { KEY, Scene, SLOT } from '../cluster-quorum/scene.ts'

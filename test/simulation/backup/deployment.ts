@@ -1,6 +1,7 @@
 /* A deployment with a precious key, whose history outgrows its limit within seconds. */
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
 import { backupFindings } from '../../../shared/health/backups.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'

@@ -1,8 +1,8 @@
 /* What becomes of the two histories after a replica was detached. */
 
 import { expect, test } from 'vitest'
-import { Owners } from '../../../cli/backups/owners.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { Owners } from '../../../cli/jobs/backups/owners.ts'
 import { deployment } from './deployment.ts'
 
 /** The replica has archived to `branch` for a few seconds, beside its former primary. */

@@ -1,6 +1,6 @@
 /* A server that may have been replaced must not pass its data off as current. */
 import { expect, test } from 'vitest'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Estate, hosts } from '../members-tool/estate.ts'
 import { Pair } from '../standby/pair.ts'

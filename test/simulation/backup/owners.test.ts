@@ -1,8 +1,8 @@
 /* Whose history it is in clusters, and in stores of 0.3.0. */
 
 import { expect, test } from 'vitest'
-import { Owners } from '../../../cli/backups/owners.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { Owners } from '../../../cli/jobs/backups/owners.ts'
 import { unstamped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'

@@ -1,7 +1,7 @@
 /* What retention keeps, and whose history a deployment reads and deletes. */
 import { expect, test } from 'vitest'
-import { Owners } from '../../../cli/backups/owners.ts'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
+import { Owners } from '../../../cli/jobs/backups/owners.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { BRIEF, deployment, SMALL } from './deployment.ts'
 import { restored } from './restored.ts'

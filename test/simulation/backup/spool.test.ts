@@ -1,6 +1,6 @@
 /* Writes that the store or the archiver cannot take at once leave no gap. */
 import { describe, expect, test } from 'vitest'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { flipped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'

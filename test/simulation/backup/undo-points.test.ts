@@ -1,6 +1,6 @@
 /* Undo points among restores, failovers, wrong clocks and a store that fails. */
 import { expect, test } from 'vitest'
-import { LATEST } from '../../../cli/backups/times.ts'
+import { LATEST } from '../../../cli/core/flags/times.ts'
 import { Pruning } from '../../../server/backup/retention.ts'
 import { request } from '../world/client.ts'
 import { EPOCH_MS } from '../world/host.ts'

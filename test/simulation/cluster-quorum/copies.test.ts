@@ -1,6 +1,6 @@
 /* A slot moves key by key, both ends have some of its keys, and `fix` finishes the move. */
 import { expect, test } from 'vitest'
-import { recover } from '../../../cli/cluster/recover.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
 import { PORT } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
 import { VirtualClient } from '../world/client.ts'

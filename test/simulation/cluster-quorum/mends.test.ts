@@ -1,9 +1,9 @@
 /* What random runs have found, step by step. test/rules/areas/quorum-finds.ts has the mend that each needs. */
 import { expect, test } from 'vitest'
-import { addReplica } from '../../../cli/cluster/grow.ts'
-import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
-import { recover } from '../../../cli/cluster/recover.ts'
-import type { Operation } from '../../../cli/operation/operation.ts'
+import type { Operation } from '../../../cli/core/operation/operation.ts'
+import { addReplica } from '../../../cli/jobs/cluster/grow.ts'
+import { moveByKeys } from '../../../cli/jobs/cluster/legacy-move.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
 import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
 import { startTool, useTool } from '../cluster/tool.ts'
 import { VirtualClient } from '../world/client.ts'

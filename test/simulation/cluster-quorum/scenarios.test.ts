@@ -1,6 +1,6 @@
 /* Quorum writes in the shards of a cluster, one case a test, on real nodes in virtual time. */
 import { describe, expect, test } from 'vitest'
-import { recover } from '../../../cli/cluster/recover.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
 import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
 import { Writer } from '../cluster/writer.ts'

@@ -1,6 +1,6 @@
 /* Function libraries are the same on all shards, whichever of them a client has reached. */
 import { expect, test } from 'vitest'
-import { sleep } from '../../../cli/io/ports.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'

@@ -1,6 +1,6 @@
 /* The rounds of the chart's manager and the steps of `helm test`, with real nodes and a stand-in for the API. */
 import { expect, test, vi } from 'vitest'
-import { sleep } from '../../../cli/io/ports.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
 import { Api } from '../../../cli/kubernetes/api.ts'
 import { clusterSteps } from '../../../cli/kubernetes/cluster/check-steps.ts'
 import { ShardKeeper } from '../../../cli/kubernetes/cluster/shard-keeper.ts'

@@ -3,16 +3,17 @@
  * of the runbook, and is taken only after a fault that explains its need: otherwise it could repair, and so
  * hide, what the cluster must get right by itself.
  */
-import { addReplica } from '../../../cli/cluster/grow.ts'
-import { moveByKeys, openSlots } from '../../../cli/cluster/legacy-move.ts'
-import { isHeard, shardOf } from '../../../cli/cluster/nodes.ts'
-import { recover } from '../../../cli/cluster/recover.ts'
-import { reshard } from '../../../cli/cluster/reshard.ts'
-import { removeNodes } from '../../../cli/cluster/shrink.ts'
-import { stoppedShards, UNASSIGNED } from '../../../cli/cluster/stops.ts'
-import { sleep } from '../../../cli/io/ports.ts'
-import { Mistake } from '../../../cli/mistake.ts'
-import type { Operation } from '../../../cli/operation/operation.ts'
+
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
+import type { Operation } from '../../../cli/core/operation/operation.ts'
+import { addReplica } from '../../../cli/jobs/cluster/grow.ts'
+import { moveByKeys, openSlots } from '../../../cli/jobs/cluster/legacy-move.ts'
+import { isHeard, shardOf } from '../../../cli/jobs/cluster/nodes.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
+import { reshard } from '../../../cli/jobs/cluster/reshard.ts'
+import { removeNodes } from '../../../cli/jobs/cluster/shrink.ts'
+import { stoppedShards, UNASSIGNED } from '../../../cli/jobs/cluster/stops.ts'
 import type { Done } from '../attempts.ts'
 import { count, type Step, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'

@@ -1,7 +1,7 @@
 /* What the two registers settle, and the change between them and Redis's rule, with real nodes on virtual time. */
 
 import { describe, expect, test } from 'vitest'
-import { recover } from '../../../cli/cluster/recover.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
 import { Digest } from '../../../server/cluster/bus/packet.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import { unstamped } from '../../support/small-files.ts'

@@ -1,7 +1,7 @@
 /* Search across the shards of a cluster: every node answers as one server with all documents would. */
 import { expect, test } from 'vitest'
-import { commandsOf } from '../../../cli/tools/check/configuration.ts'
-import { Traffic } from '../../../cli/tools/check/shards/traffic.ts'
+import { commandsOf } from '../../../cli/jobs/check/configuration.ts'
+import { Traffic } from '../../../cli/jobs/check/shards/traffic.ts'
 import { floats, objectOf, parsed, SearchRoom } from '../../unit/commands/search/search-room.ts'
 import { slowDown } from '../documents/workload.ts'
 import { VirtualClient } from '../world/client.ts'

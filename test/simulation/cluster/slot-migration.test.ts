@@ -1,7 +1,7 @@
 /* Atomic slot migrations between real nodes on virtual time. MIGRATION_SEEDS=n runs that many random ones. */
 import { describe, expect, test } from 'vitest'
-import { recover } from '../../../cli/cluster/recover.ts'
-import { removeNodes } from '../../../cli/cluster/shrink.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
+import { removeNodes } from '../../../cli/jobs/cluster/shrink.ts'
 import { markerKey } from '../../../server/cluster/migration/marker-keys.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { contents } from '../../unit/keyspace/snapshot-scene.ts'

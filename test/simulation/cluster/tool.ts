@@ -1,10 +1,11 @@
 /* Runs the code of `holdfast cluster` against simulated nodes, all of which are named to it. */
-import { addShard, create } from '../../../cli/cluster/grow.ts'
-import { adopt } from '../../../cli/cluster/records.ts'
-import { sleep } from '../../../cli/io/ports.ts'
-import { type Operation, operate } from '../../../cli/operation/operation.ts'
-import { bareTarget } from '../../../cli/tools/connect/target.ts'
-import { warn } from '../../../cli/tools/output.ts'
+
+import { bareTarget } from '../../../cli/core/connect/target.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
+import { type Operation, operate } from '../../../cli/core/operation/operation.ts'
+import { warn } from '../../../cli/core/output/output.ts'
+import { addShard, create } from '../../../cli/jobs/cluster/grow.ts'
+import { adopt } from '../../../cli/jobs/cluster/records.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import type { Witness } from '../world/tool-stream.ts'
 import { PORT, type Shards } from './shards.ts'

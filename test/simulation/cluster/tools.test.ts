@@ -1,8 +1,8 @@
 /* The code of `holdfast cluster`, in states that real processes reach only by chance. */
 import { expect, test } from 'vitest'
-import { create } from '../../../cli/cluster/grow.ts'
-import { transact } from '../../../cli/cluster/job.ts'
-import { recover } from '../../../cli/cluster/recover.ts'
+import { create } from '../../../cli/jobs/cluster/grow.ts'
+import { transact } from '../../../cli/jobs/cluster/job.ts'
+import { recover } from '../../../cli/jobs/cluster/recover.ts'
 import { VirtualClient } from '../world/client.ts'
 import { formed } from './formed.ts'
 import { ghostsAmong, movementAmong, primaryIdOf } from './observer.ts'

@@ -1,8 +1,9 @@
-/* Numbered hosts with a real server and sentinel each, and an operator who runs the code of cli/members. */
-import { changeMembers } from '../../../cli/members/change.ts'
-import { found } from '../../../cli/members/found.ts'
-import { type Operation, type OperationOptions, operate } from '../../../cli/operation/operation.ts'
-import { bareTarget } from '../../../cli/tools/connect/target.ts'
+/* Numbered hosts with a real server and sentinel each, and an operator who runs the code of cli/jobs/members. */
+
+import { bareTarget } from '../../../cli/core/connect/target.ts'
+import { type Operation, type OperationOptions, operate } from '../../../cli/core/operation/operation.ts'
+import { changeMembers } from '../../../cli/jobs/members/change.ts'
+import { found } from '../../../cli/jobs/members/found.ts'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'

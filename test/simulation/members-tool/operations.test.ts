@@ -1,4 +1,4 @@
-/* The two operations of cli/members on real servers and sentinels. */
+/* The two operations of cli/jobs/members on real servers and sentinels. */
 import { describe, expect, test } from 'vitest'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 import { withRepeats } from '../../support/suite.ts'

@@ -1,6 +1,6 @@
 /* Servers that are not where, or what, the record says. The switches are in test/rules/areas/members.ts. */
 import { expect, test } from 'vitest'
-import { entryOf } from '../../../cli/deployment/model.ts'
+import { entryOf } from '../../../cli/core/deployment/model.ts'
 import { votersOf } from '../../../shared/replication/deployment.ts'
 import { Estate, hosts, sentinel, server } from './estate.ts'
 

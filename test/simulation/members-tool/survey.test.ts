@@ -1,8 +1,8 @@
 /* What the survey finds, whom it believes, and whom it leaves alone. */
 
 import { expect, test } from 'vitest'
-import { Connections } from '../../../cli/deployment/connections.ts'
-import { judge } from '../../../cli/deployment/judge.ts'
+import { bareTarget, readTarget } from '../../../cli/core/connect/target.ts'
+import { Connections } from '../../../cli/core/deployment/connections.ts'
 import {
   answers,
   listedIn,
@@ -10,7 +10,7 @@ import {
   processesOf,
   type Site,
   Unasked,
-} from '../../../cli/deployment/model.ts'
+} from '../../../cli/core/deployment/model.ts'
 import {
   ownAddress,
   type Scope,
@@ -20,9 +20,9 @@ import {
   surveyOtherSite,
   surveySite,
   surveySites,
-} from '../../../cli/deployment/survey.ts'
-import { bareTarget, readTarget } from '../../../cli/tools/connect/target.ts'
-import { findGroups } from '../../../cli/tools/verify/groups.ts'
+} from '../../../cli/core/deployment/survey.ts'
+import { judge } from '../../../cli/jobs/status/judge.ts'
+import { findGroups } from '../../../cli/jobs/verify/groups.ts'
 import { serverEntry } from '../../../shared/health/listing.ts'
 import { Site as SimulatedSite } from '../sites/site.ts'
 import { VirtualClient } from '../world/client.ts'

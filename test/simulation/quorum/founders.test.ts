@@ -1,6 +1,6 @@
 /* Faults between the moment at which a leader completes a new set, and that at which all founders know it. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { chooseSurvivor } from '../../../cli/tools/quorum/accept-loss.ts'
+import { chooseSurvivor } from '../../../cli/jobs/failover/accept-loss.ts'
 import { Founder } from '../../../server/quorum/automatic/founder.ts'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'

@@ -1,6 +1,6 @@
 /* Databases other than 0, each of which lives whole in one slot. */
 import { expect, test } from 'vitest'
-import { moveByKeys } from '../../../cli/cluster/legacy-move.ts'
+import { moveByKeys } from '../../../cli/jobs/cluster/legacy-move.ts'
 import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { idOf } from '../cluster/shards.ts'
 import { startTool } from '../cluster/tool.ts'

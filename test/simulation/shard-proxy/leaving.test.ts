@@ -1,6 +1,6 @@
 /* A shard that leaves the cluster while a proxy still has a question for it. */
 import { expect, test } from 'vitest'
-import { removeNodes } from '../../../cli/cluster/shrink.ts'
+import { removeNodes } from '../../../cli/jobs/cluster/shrink.ts'
 import { idOf } from '../cluster/shards.ts'
 import { startTool } from '../cluster/tool.ts'
 import { A, start } from './start.ts'

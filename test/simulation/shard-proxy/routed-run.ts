@@ -1,8 +1,9 @@
 /* A run of a cluster with quorum writes, in which applications also go through two proxies. */
-import { addShard } from '../../../cli/cluster/grow.ts'
-import { removeNodes } from '../../../cli/cluster/shrink.ts'
-import { Mistake } from '../../../cli/mistake.ts'
-import type { Operation } from '../../../cli/operation/operation.ts'
+
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
+import type { Operation } from '../../../cli/core/operation/operation.ts'
+import { addShard } from '../../../cli/jobs/cluster/grow.ts'
+import { removeNodes } from '../../../cli/jobs/cluster/shrink.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import type { Done } from '../attempts.ts'
 import type { Excuse } from '../checkers/excuses.ts'

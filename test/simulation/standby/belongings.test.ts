@@ -1,9 +1,9 @@
 /* What each of two sites has for itself, and what they share. */
 import { expect, test } from 'vitest'
-import { choices } from '../../../cli/backups/choice.ts'
-import { Owners } from '../../../cli/backups/owners.ts'
-import { ShardHistory } from '../../../cli/backups/shard-history.ts'
-import { LATEST, timeText } from '../../../cli/backups/times.ts'
+import { LATEST, timeText } from '../../../cli/core/flags/times.ts'
+import { choices } from '../../../cli/jobs/backups/choice.ts'
+import { Owners } from '../../../cli/jobs/backups/owners.ts'
+import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
 import { restored } from '../backup/restored.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Pair } from './pair.ts'

@@ -1,7 +1,7 @@
 /* What the active site changes about its members while the standby is away outlasts a promotion. */
 import { expect, test } from 'vitest'
-import { operate } from '../../../cli/operation/operation.ts'
-import { bareTarget } from '../../../cli/tools/connect/target.ts'
+import { bareTarget } from '../../../cli/core/connect/target.ts'
+import { operate } from '../../../cli/core/operation/operation.ts'
 import { votersOf } from '../../../shared/replication/deployment.ts'
 import { entryOf } from '../quorum/recorded.ts'
 import { ToolProcess } from '../world/tool-ports.ts'

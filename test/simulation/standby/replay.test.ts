@@ -1,10 +1,10 @@
 /* The real replay of lost writes against simulated sites: it touches no key that has changed since. */
 import { expect, test } from 'vitest'
-import { sleep } from '../../../cli/io/ports.ts'
-import { titleOf, writesOf } from '../../../cli/site/lost-file.ts'
-import { Replay } from '../../../cli/site/lost-replay.ts'
-import { Declined } from '../../../cli/tools/connect/questioner.ts'
-import { Session } from '../../../cli/tools/connect/session.ts'
+import { Declined } from '../../../cli/core/connect/questioner.ts'
+import { Session } from '../../../cli/core/connect/session.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
+import { titleOf, writesOf } from '../../../cli/jobs/site/lost-file.ts'
+import { Replay } from '../../../cli/jobs/site/lost-replay.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import { Pair } from './pair.ts'
 

@@ -1,7 +1,7 @@
 /* What `holdfast up` configures is in force in the random runs. */
 import { expect, test } from 'vitest'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
 import { FAMILIES, runPlan } from '../scenarios/run-plan.ts'
 import { USUAL_LIMIT } from '../scenarios/strains.ts'

@@ -1,10 +1,10 @@
 /* The code of `holdfast verify` on virtual servers. */
 
-import { sleep } from '../../../cli/io/ports.ts'
-import { Session } from '../../../cli/tools/connect/session.ts'
-import { bareTarget } from '../../../cli/tools/connect/target.ts'
-import { attempt } from '../../../cli/tools/failure.ts'
-import { Verification, type Verified } from '../../../cli/tools/verify/verification.ts'
+import { Session } from '../../../cli/core/connect/session.ts'
+import { bareTarget } from '../../../cli/core/connect/target.ts'
+import { attempt } from '../../../cli/core/errors/failure.ts'
+import { sleep } from '../../../cli/core/io/ports.ts'
+import { Verification, type Verified } from '../../../cli/jobs/verify/verification.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import type { Witness } from '../world/tool-stream.ts'
 import type { World } from '../world/world.ts'

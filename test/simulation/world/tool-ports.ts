@@ -1,8 +1,8 @@
 /* The process of a tool, on the virtual network and clock. Its files are real, and it has no TLS. */
 import { AsyncResource } from 'node:async_hooks'
 import { Readable, Writable } from 'node:stream'
-import { type ToolPorts, withPorts } from '../../../cli/io/ports.ts'
-import { Mistake } from '../../../cli/mistake.ts'
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
+import { type ToolPorts, withPorts } from '../../../cli/core/io/ports.ts'
 import { EPOCH_MS } from './host.ts'
 import { Life } from './life.ts'
 import { ToolStream, type Witness } from './tool-stream.ts'

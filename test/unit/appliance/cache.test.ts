@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { holdsCache, Spares, storeStartsEmpty } from '../../../cli/appliance/cache.ts'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { writeLines } from '../../../cli/appliance/edit-config.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { writeLines } from '../../../cli/core/local/edit-config.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 
 function written(isCache: boolean) {
   const plan = layout(USUAL, mkdtempSync(join(tmpdir(), 'holdfast-cache-')), 'no', undefined, isCache)

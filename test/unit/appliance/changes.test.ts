@@ -3,15 +3,15 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Access, hashRule } from '../../../cli/appliance/access.ts'
 import { changesOf } from '../../../cli/appliance/changes.ts'
 import { applyDirectives, givenDirectives, statementsOf } from '../../../cli/appliance/directives.ts'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { writeLines } from '../../../cli/appliance/edit-config.ts'
 import { LastFlags } from '../../../cli/appliance/last-flags.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
-import { Setup } from '../../../cli/tools/settings/setup.ts'
+import { Access, hashRule } from '../../../cli/core/local/access.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { writeLines } from '../../../cli/core/local/edit-config.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
+import { Setup } from '../../../cli/jobs/settings/setup.ts'
 
 function appliance(shards = 0) {
   const plan = layout({ ...USUAL, shards }, mkdtempSync(join(tmpdir(), 'holdfast-changes-')))

@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { accessOf } from '../../../cli/appliance/access.ts'
 import { applyDirectives, givenDirectives } from '../../../cli/appliance/directives.ts'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { writeLines } from '../../../cli/appliance/edit-config.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
 import { arrangeNodeUser } from '../../../cli/appliance/passwords.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { accessOf } from '../../../cli/core/local/access.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { writeLines } from '../../../cli/core/local/edit-config.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 
 test.each([
   ['maxmemory=lots', 'Cannot set maxmemory: argument must be a memory value.'],

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { keptMode, keptPorts, keptPrimary, writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { keptMode, keptPorts, keptPrimary, writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 
 test.each(['no', 'fsync'])('the other servers tell the ports and the mode %s', mode => {
   const data = mkdtempSync(join(tmpdir(), 'holdfast-kept-'))

@@ -3,11 +3,11 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileS
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { accessOf, hashRule } from '../../../cli/appliance/access.ts'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
 import { completePasswords, inheritAccess, setPasswords } from '../../../cli/appliance/passwords.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { accessOf, hashRule } from '../../../cli/core/local/access.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 
 /** @param added further lines in the files of the nodes whose names begin with the key */
 function appliance(added: Record<string, string> = {}) {

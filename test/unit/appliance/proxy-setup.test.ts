@@ -7,9 +7,6 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { proxyUrl } from '../../../cli/appliance/local.ts'
 import {
   checkProxyFlag,
   chooseProxyPort,
@@ -17,7 +14,10 @@ import {
   writeProxyConfig,
 } from '../../../cli/appliance/proxy-setup.ts'
 import { checkProxyWishes } from '../../../cli/appliance/proxy-wishes.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { proxyUrl } from '../../../cli/core/local/local.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-proxy-setup-'))
 afterAll(() => rmSync(parent, { recursive: true }))

@@ -1,7 +1,7 @@
 /* What `status` says about quorum writes when it cannot ask every server. */
 import { expect, test } from 'vitest'
-import { Mistake } from '../../../cli/mistake.ts'
-import { Refused } from '../../../cli/tools/failure.ts'
+import { Refused } from '../../../cli/core/errors/failure.ts'
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
 import { isModeKnown, serverRow } from '../../../shared/health/report.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
 

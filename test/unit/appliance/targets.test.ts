@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { writeFirstConfigs } from '../../../cli/appliance/directory.ts'
-import { layout } from '../../../cli/appliance/layout.ts'
-import { USUAL } from '../../../cli/appliance/wording.ts'
-import { programWords, spelled, wayTo } from '../../../cli/hints.ts'
-import { readCertainTarget, readTarget } from '../../../cli/tools/connect/target.ts'
+import { readCertainTarget, readTarget } from '../../../cli/core/connect/target.ts'
+import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
+import { layout } from '../../../cli/core/local/layout.ts'
+import { USUAL } from '../../../cli/core/local/wording.ts'
+import { programWords, spelled, wayTo } from '../../../cli/core/output/hints.ts'
 
 const before = process.cwd()
 let top: string

@@ -1,6 +1,6 @@
 /* Which timeline a restore takes when a primary that has been replaced went on archiving. */
 import { describe, expect, test } from 'vitest'
-import { Timelines } from '../../../cli/backups/timelines.ts'
+import { Timelines } from '../../../cli/jobs/backups/timelines.ts'
 
 const segment = (timeline, parent, [firstMs, lastMs], [start, end]) => ({
   timeline,

@@ -1,9 +1,9 @@
 /* The plan of `holdfast cluster rebalance --by memory`. */
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { planByMemory } from '../../../cli/cluster/by-memory.ts'
-import { rangesOf } from '../../../cli/cluster/nodes.ts'
-import { evenSlots, type Holding } from '../../../cli/cluster/plan.ts'
+import { planByMemory } from '../../../cli/jobs/cluster/by-memory.ts'
+import { rangesOf } from '../../../cli/jobs/cluster/nodes.ts'
+import { evenSlots, type Holding } from '../../../cli/jobs/cluster/plan.ts'
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import '../../support/property-seed.ts'
 

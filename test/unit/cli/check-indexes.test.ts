@@ -1,7 +1,7 @@
 /* What `holdfast check` makes of the FT.INFO of a running Redis. */
 import { expect, test } from 'vitest'
-import { Findings } from '../../../cli/tools/check/findings.ts'
-import { checkIndex, definitionIn } from '../../../cli/tools/check/indexes.ts'
+import { Findings } from '../../../cli/jobs/check/findings.ts'
+import { checkIndex, definitionIn } from '../../../cli/jobs/check/indexes.ts'
 
 const VECTOR = 'VECTOR data_type FLOAT32 dim 4 distance_metric L2 algorithm'
 

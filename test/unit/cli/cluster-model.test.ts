@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { assembleCluster } from '../../../cli/deployment/cluster.ts'
-import { readInfo } from '../../../cli/deployment/info.ts'
-import { unheard } from '../../../cli/deployment/model.ts'
-import { Mistake } from '../../../cli/mistake.ts'
+import { readInfo } from '../../../cli/core/connect/info.ts'
+import { assembleCluster } from '../../../cli/core/deployment/cluster.ts'
+import { unheard } from '../../../cli/core/deployment/model.ts'
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
 
 test('a dead node has its name, although the seed has joined after its death', () => {

@@ -1,6 +1,6 @@
 /* The requests with which a restore or an import defines an index on another server. */
 import { expect, test } from 'vitest'
-import { indexesIn } from '../../../cli/tools/restore/indexes.ts'
+import { indexesIn } from '../../../cli/jobs/restore/indexes.ts'
 import { storedForm } from '../../../server/search/stored.ts'
 
 test.each([

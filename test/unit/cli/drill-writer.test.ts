@@ -1,7 +1,7 @@
 /* The writer of a drill, on a client that stands for a server. */
 import { expect, test } from 'vitest'
-import type { Client } from '../../../cli/drill/clients.ts'
-import { PREFIX, Writer } from '../../../cli/drill/writer.ts'
+import type { Client } from '../../../cli/jobs/drill/clients.ts'
+import { PREFIX, Writer } from '../../../cli/jobs/drill/writer.ts'
 
 test('a first write that is applied long after its connection has ended erases nothing', async () => {
   let value: string | null = null

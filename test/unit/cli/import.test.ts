@@ -1,9 +1,9 @@
 /* The parts of `holdfast import` that need no server. */
 import { expect, test } from 'vitest'
-import { Backlog } from '../../../cli/import/backlog.ts'
-import { Changes } from '../../../cli/import/changes.ts'
-import { ValueDigest } from '../../../cli/import/digests.ts'
-import { TOO_LARGE, ValueParser } from '../../../cli/tools/connect/values.ts'
+import { TOO_LARGE, ValueParser } from '../../../cli/core/connect/values.ts'
+import { Backlog } from '../../../cli/jobs/import/backlog.ts'
+import { Changes } from '../../../cli/jobs/import/changes.ts'
+import { ValueDigest } from '../../../cli/jobs/import/digests.ts'
 
 test('replies are the same wherever their bytes are cut, and one that is too large spares the next', () => {
   const text =

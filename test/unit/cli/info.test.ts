@@ -1,6 +1,6 @@
 /* What the tools make of the INFO of servers that tell different parts of it. */
 import { expect, test } from 'vitest'
-import { readInfo } from '../../../cli/deployment/info.ts'
+import { readInfo } from '../../../cli/core/connect/info.ts'
 
 const infoOf = (...lines: string[]) => readInfo(lines.join('\r\n'))
 

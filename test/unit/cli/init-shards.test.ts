@@ -2,8 +2,8 @@
 import { cpSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { changeLayout, type Layout } from '../../../cli/cluster/layout.ts'
 import { init } from '../../../cli/init/init.ts'
+import { changeLayout, type Layout } from '../../../cli/jobs/cluster/layout.ts'
 import { SeededRandom } from '../../simulation/world/random.ts'
 import { scratchDirectory } from '../../support/scratch.ts'
 

@@ -13,14 +13,14 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
-import { placeNodes } from '../../../cli/cluster/plan.ts'
 import { init } from '../../../cli/init/init.ts'
 import { planOf, serversIn } from '../../../cli/init/plan.ts'
 import { replaceSecrets } from '../../../cli/init/rotation.ts'
-import { memberLines } from '../../../cli/members/listing.ts'
-import { checkConfigFile } from '../../../cli/tools/check/configuration.ts'
-import { Findings } from '../../../cli/tools/check/findings.ts'
-import { setFlag } from '../../../cli/tools/settings/values.ts'
+import { checkConfigFile } from '../../../cli/jobs/check/configuration.ts'
+import { Findings } from '../../../cli/jobs/check/findings.ts'
+import { placeNodes } from '../../../cli/jobs/cluster/plan.ts'
+import { memberLines } from '../../../cli/jobs/members/listing.ts'
+import { setFlag } from '../../../cli/jobs/settings/values.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'holdfast-test-init-'))
 const output = join(parent, 'my hosts')

@@ -7,8 +7,8 @@ import {
   withDrained,
   without,
   withReplaced,
-} from '../../../cli/members/names.ts'
-import { after, stepsTo } from '../../../cli/members/steps.ts'
+} from '../../../cli/jobs/members/names.ts'
+import { after, stepsTo } from '../../../cli/jobs/members/steps.ts'
 import type { DeploymentMember } from '../../../shared/replication/deployment.ts'
 
 type Members = readonly DeploymentMember[]

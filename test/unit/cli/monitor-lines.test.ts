@@ -1,6 +1,6 @@
 /* The reader of MONITOR's lines for `holdfast check --shards`. */
 import { expect, test } from 'vitest'
-import { type MonitorLine, MonitorLines } from '../../../cli/tools/check/shards/monitor-lines.ts'
+import { type MonitorLine, MonitorLines } from '../../../cli/jobs/check/shards/monitor-lines.ts'
 import { quoteArg } from '../../../shared/config/split-args.ts'
 
 test('every byte of a key comes back, wherever the lines are cut, and another reply ends them', () => {

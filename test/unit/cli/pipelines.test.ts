@@ -1,7 +1,7 @@
 /* The pipelines that `holdfast check --shards` names. */
 import { expect, test } from 'vitest'
-import { commandsOf } from '../../../cli/tools/check/configuration.ts'
-import { Traffic } from '../../../cli/tools/check/shards/traffic.ts'
+import { commandsOf } from '../../../cli/jobs/check/configuration.ts'
+import { Traffic } from '../../../cli/jobs/check/shards/traffic.ts'
 
 function named(lines: string, apartUs = 5): string[] {
   const traffic = new Traffic(commandsOf('server'))

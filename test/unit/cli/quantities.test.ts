@@ -1,8 +1,8 @@
 /* Sizes, durations and moments as people type them. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { readTime } from '../../../cli/backups/times.ts'
-import { bytes, seconds, unixSeconds } from '../../../cli/tools/flags.ts'
-import { plainArguments } from '../../../cli/tools/settings/values.ts'
+import { bytes, seconds, unixSeconds } from '../../../cli/core/flags/flags.ts'
+import { readTime } from '../../../cli/core/flags/times.ts'
+import { plainArguments } from '../../../cli/jobs/settings/values.ts'
 import { directives } from '../../../server/config/table.ts'
 
 afterEach(() => void vi.unstubAllEnvs())

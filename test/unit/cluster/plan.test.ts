@@ -9,7 +9,7 @@ import {
   placeReplica,
   planBalance,
   planEmptying,
-} from '../../../cli/cluster/plan.ts'
+} from '../../../cli/jobs/cluster/plan.ts'
 
 /** Shards with so many slots and such a weight each. */
 function holdingsOf(...shards: (readonly [slots: number, weight: number])[]): Holding[] {

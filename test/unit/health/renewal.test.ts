@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { newKey, sign } from '../../../cli/certificates.ts'
+import { newKey, sign } from '../../../cli/core/io/certificates.ts'
 import { init } from '../../../cli/init/init.ts'
 import { renew } from '../../../cli/init/renew.ts'
 import { certificateFindings } from '../../../shared/health/certificates.ts'

@@ -1,10 +1,10 @@
 /* What the manager of a cluster does, and above all does not do, in states that processes seldom reach. */
 import { expect, test } from 'vitest'
-import { readClusterInfo, readInfo } from '../../../cli/deployment/info.ts'
-import { unheard } from '../../../cli/deployment/model.ts'
+import { readClusterInfo, readInfo } from '../../../cli/core/connect/info.ts'
+import { unheard } from '../../../cli/core/deployment/model.ts'
+import { Mistake } from '../../../cli/core/errors/mistake.ts'
 import { type AskedPod, inventoryOf } from '../../../cli/kubernetes/cluster/inventory.ts'
 import { nextStep, withoutLoss } from '../../../cli/kubernetes/cluster/next-step.ts'
-import { Mistake } from '../../../cli/mistake.ts'
 import { parseNodesFile } from '../../../server/cluster/nodes-file.ts'
 import { readRecord } from '../../../shared/replication/deployment.ts'
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { hashRule } from '../../../cli/appliance/access.ts'
+import { hashRule } from '../../../cli/core/local/access.ts'
 import { samePeer } from '../../../cli/kubernetes/find-primary.ts'
 import { readPod } from '../../../cli/kubernetes/pod.ts'
 import { renderSentinel, renderServer } from '../../../cli/kubernetes/render.ts'

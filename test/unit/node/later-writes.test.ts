@@ -1,6 +1,6 @@
 /* Members that expire and blessed keys in files, and beside replicas that lack them. */
 import { expect, test } from 'vitest'
-import { beginRdb, writeKey } from '../../../cli/backups/scratch-server.ts'
+import { beginRdb, writeKey } from '../../../cli/jobs/backups/scratch-server.ts'
 import { rdbForm } from '../../../server/rdb/write/rdb-image.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import type { Machine } from '../../simulation/world/machine.ts'

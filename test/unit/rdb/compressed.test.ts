@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { constants, zstdCompressSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { OpenFile, readRdb } from '../../../cli/tools/rdb-file.ts'
+import { OpenFile, readRdb } from '../../../cli/core/files/rdb-file.ts'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
 import { RdbReader } from '../../../server/rdb/read/rdb-reader.ts'
 

@@ -13,7 +13,7 @@ const map = new TestMap(root)
 test.each([
   ['server/commands/hash/hset.ts', 'unit/commands/hash/fields', 'unit/commands/list/ends'],
   ['server/persistence/aof/new.ts', 'integration/persistence/append-only', 'integration/cli/doctor'],
-  ['cli/tools/doctor.ts', 'integration/cli/doctor', 'simulation/seeds'],
+  ['cli/jobs/status/doctor.ts', 'integration/cli/doctor', 'simulation/seeds'],
   ['test/unit/bytes/glob.test.ts', 'unit/bytes/glob', 'unit/bytes/lzf'],
   ['test/simulation/sentinel-core/chaos.ts', 'simulation/sentinel-core/seeds', 'unit/bytes/glob'],
   ['test/integration/helm/golden/new.yaml', 'integration/helm/chart', 'integration/cli/doctor'],

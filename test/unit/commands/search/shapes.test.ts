@@ -1,6 +1,6 @@
 /* Fields of the type GEOSHAPE. */
 import { describe, expect, test } from 'vitest'
-import { wordsOfIndex } from '../../../../cli/import/described-index.ts'
+import { wordsOfIndex } from '../../../../cli/jobs/import/described-index.ts'
 import { objectOf, SearchRoom } from './search-room.ts'
 
 const ring = (west: number, south: number, east: number, north: number): string =>

@@ -1,0 +1,60 @@
+/** The parts of the text of `status` that deployments with sentinels and clusters have in common. */
+
+import { causesOf } from '../../../shared/health/causes.ts'
+import type { ReplicaRow, ServerRow } from '../../../shared/health/report.ts'
+import type { MemberRow } from '../../../shared/health/roster.ts'
+import { factsOf, type Problem, remedyBeneath } from '../../../shared/health/verdict.ts'
+import type { SyncSetSummary } from '../../../shared/replication/sync-set-summary.ts'
+import { spelled } from './hints.ts'
+import { count, size } from './output.ts'
+
+export function headline(name: string, problems: readonly Problem[]): string {
+  return `${name}: ${problems.length === 0 ? 'healthy' : count(causesOf(problems).length, 'problem')}`
+}
+
+export function describeProblems(problems: readonly Problem[]): string[] {
+  return causesOf(problems).flatMap(cause => [
+    `${cause.severity}: ${spelled(cause.message)}`,
+    ...cause.effects.map(
+      each => `  - ${spelled([factsOf(each), remedyBeneath(cause, each)].filter(Boolean).join(' '))}`,
+    ),
+  ])
+}
+
+export function serverCells(role: string, { address, state, version, keys }: ServerRow): string[] {
+  return [role, address, state, version ?? '', keys === null ? '' : count(keys, 'key')]
+}
+
+export function proxyCells({ address, state, drained, version = '' }: MemberRow): string[] {
+  return ['proxy', address, drained && state === 'up' ? 'drained' : state, version]
+}
+
+export function describeCacheMode(servers: readonly ServerRow[]): string[] {
+  return servers.some(({ cache }) => cache)
+    ? ['a cache: it evicts keys, and comes back empty if all copies are lost']
+    : []
+}
+
+export function describeMode(set: SyncSetSummary | null, isKnown = true): string[] {
+  if (!isKnown) return ['quorum writes unknown: the servers that would tell could not be asked']
+  if (set === null)
+    return ['quorum writes off: replication is asynchronous, and a failover may lose the last writes']
+  const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set
+  const facts = [
+    state,
+    commitOffset !== null && `commit offset ${commitOffset}`,
+    leaseMs !== null && `lease ${leaseMs} ms`,
+    waitMs !== null && `replies wait ${waitMs.toFixed(2)} ms on average`,
+  ]
+  const first = `quorum writes ${mode}: ${facts.filter(Boolean).join(', ')}`
+  if (members.length === 0) return [first]
+  const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
+  return [first, `sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`]
+}
+
+export function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {
+  const lag = [lagBytes === null ? '' : size(lagBytes), lagSeconds === null ? '' : `${lagSeconds} s`]
+  const known = lag.filter(Boolean).join(' / ')
+  const parts = [link && `link ${link}`, known && `lag ${known}`, priority === 0 && 'priority 0']
+  return parts.filter(Boolean).join(', ')
+}

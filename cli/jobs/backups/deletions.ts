@@ -1,0 +1,108 @@
+/**
+ * What clients have deleted since a flush. `--merge` leaves that out: the value from before the flush had
+ * been superseded, like that of a key which still exists. The log is only read, not run, so a key also counts
+ * if it has merely lost members. The target has such a key, and keeps it anyway.
+ */
+import { StoreError } from '../../../server/backup/store.ts'
+import type { Engine } from '../../../server/engine/engine.ts'
+import { readNote } from '../../../server/log/backup-notes.ts'
+import { controlKind } from '../../../server/log/control-records.ts'
+import { unwrapOptional } from '../../../server/log/optional-commands.ts'
+import { AofReader, type EntryTaker } from '../../../server/persistence/aof/aof-reader.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { flagBit } from '../../../shared/command/entry.ts'
+import { FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
+import type { Args } from '../../../shared/resp/args.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
+import { withProgress } from '../../core/output/progress.ts'
+import { bytesOf, Replay } from './replay.ts'
+import type { Turn } from './terms.ts'
+
+/** The names are on the heap. */
+const NAMES_MAX = 4_000_000
+/** A turn begins with a mark and a snapshot, a little after the time that it has noted. */
+const FIRST_SNAPSHOT_MS = 100
+/** These may delete the key that they write, though its flags do not say so. */
+const MAY_DELETE = /^(move|vrem|bitop|(?!restore).*store)$/
+
+export class Deletions implements EntryTaker {
+  readonly done = false
+  /** Whether the log was there from the flush up to now. */
+  isComplete = true
+  private readonly names = new Map<number, Set<string>>()
+  private readonly found = new FoundKeys()
+  private engine!: Engine
+  private db = 0
+  private isAfterFlush = false
+  /** What goes during a restore may have been evicted for it, and a second try is to bring that back. */
+  private isRestoring = false
+
+  /** A damaged log after the flush does not stand in the way of the undo. */
+  static async since(turns: AsyncIterable<Turn | null> | Turn[], quiet: boolean): Promise<Deletions> {
+    const deletions = new Deletions()
+    try {
+      for await (const turn of turns)
+        if (turn === null || !(await deletions.read(turn, quiet))) deletions.isComplete = false
+    } catch (error) {
+      if (!(error instanceof Mistake || (error instanceof StoreError && error.isUnreadable))) throw error
+      deletions.names.clear()
+      deletions.isComplete = false
+    }
+    return deletions
+  }
+
+  has(db: number, bytes: Uint8Array, off: number, len: number): boolean {
+    return this.names.get(db)?.has(latin1(bytes, off, len)) === true
+  }
+
+  takeCommand(logged: Args): void {
+    const note = controlKind(logged) === 'backup' ? readNote(logged) : null
+    if (note !== null && note.kind !== 'mark') this.isRestoring = note.kind === 'restore' && !note.isEnd
+    const args = unwrapOptional(logged)
+    const entry = this.engine.find(args)
+    if (entry?.name === 'select') this.db = Number(args.text(1))
+    if (entry === null || (entry.flags & flagBit.write) === 0 || !this.isAfterFlush) return
+    if (entry.name === 'flushall' || entry.name === 'swapdb') this.names.clear()
+    else if (entry.name === 'flushdb') this.names.delete(this.db)
+    else if (!this.isRestoring && entry.keys.find(args, this.found)) this.add(args, entry.name)
+  }
+
+  takeAnnotation(): void {}
+
+  private add(args: Args, command: string): void {
+    const { at, count, use } = this.found
+    for (let i = 0; i < count; i++) {
+      const isRemoved = (use[i]! & (keyBit.delete | keyBit.RM)) !== 0
+      if (!isRemoved && ((use[i]! & keyBit.RO) !== 0 || !MAY_DELETE.test(command))) continue
+      const names = this.names.get(this.db) ?? new Set()
+      if (names.size < NAMES_MAX) this.names.set(this.db, names.add(args.text(at[i]!)))
+      else this.isComplete = false
+    }
+  }
+
+  /** Returns whether the log reaches back to the turn's beginning. */
+  private async read({ history, sinceMs, untilMs }: Turn, quiet: boolean): Promise<boolean> {
+    const end = await history.pointAt(untilMs)
+    if (end === null || end.damage !== null || end.timeMs < sinceMs) return false
+    // A snapshot says which database the log has selected.
+    const route = await history.routeTo(end, sinceMs)
+    const replay = await Replay.open(history, route)
+    const reader = new AofReader(this)
+    const { bytes: skipped, offset, timeMs, upload } = route.snapshot!
+    this.engine = replay.engine
+    this.db = replay.content.db
+    const slackMs = this.isAfterFlush ? FIRST_SNAPSHOT_MS : 0
+    this.isAfterFlush = false
+    const label = `Reading the log${history.ofShard} since the flush`
+    await withProgress({ label, total: bytesOf(route) - skipped, quiet }, async advance => {
+      for await (const { untilMs, bytes } of replay.intervals()) {
+        this.isAfterFlush ||= untilMs >= sinceMs
+        reader.push(bytes, bytes.length)
+        advance(reader.size)
+      }
+    })
+    // A snapshot has the time of the next mark, and its upload that of the last.
+    const isAtMark = offset === route.pieces[0]!.segment.start
+    return isAtMark ? Number.parseInt(upload, 10) <= sinceMs + slackMs : timeMs <= sinceMs
+  }
+}

@@ -1,0 +1,88 @@
+/** What a shard with quorum writes needs when nodes come and go. */
+
+import type { QuorumMode } from '../../../server/config/settings.ts'
+import { parsePairs } from '../../../shared/health/fields.ts'
+import type { ClusterNode } from '../../core/deployment/model.ts'
+import { attempt } from '../../core/errors/failure.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
+import type { Operation } from '../../core/operation/operation.ts'
+import { count } from '../../core/output/output.ts'
+import { untilCluster } from './job.ts'
+import { infoOf, isHeard, shardOf } from './nodes.ts'
+
+/** The default of `quorum-min-servers`, for a user who may not ask. */
+const MIN_SERVERS = 3
+
+/** Also `no` for Redis and Valkey. */
+export function modeOf(node: ClusterNode): QuorumMode {
+  return infoOf(node).quorumMode ?? 'no'
+}
+
+export function hasQuorumWrites(node: ClusterNode): boolean {
+  return modeOf(node) !== 'no'
+}
+
+export function isInSyncSet(node: ClusterNode): boolean {
+  return Boolean(infoOf(node).quorum?.generation)
+}
+
+/** Slots move only between shards that both have the mode or both lack it. */
+export function refuseMixedModes(nodes: readonly ClusterNode[]): void {
+  const [on, off] = [true, false].map(wanted => nodes.find(node => hasQuorumWrites(node) === wanted))
+  if (on === undefined || off === undefined) return
+  const remedy = 'start all nodes with the same directive'
+  throw new Mistake(`${on.where} has "quorum-writes ${modeOf(on)}" and ${off.where} has not; ${remedy}.`)
+}
+
+/** The primary would refuse it for ever. */
+export function refuseForeignReplica(node: ClusterNode, primary: ClusterNode): void {
+  if (!hasQuorumWrites(primary) || infoOf(node).quorumMode !== null) return
+  const what = `${node.where} is Redis, Valkey or an earlier Holdfast, and the shard has quorum writes`
+  throw new Mistake(`${what}; "holdfast cluster quorum-writes no ${primary.where}" switches them off.`)
+}
+
+/** @param size the nodes that the shard of `primary` would have */
+export async function refuseSmallShard(
+  op: Operation,
+  primary: ClusterNode,
+  size: number,
+  noun = 'node',
+): Promise<void> {
+  if (!hasQuorumWrites(primary)) return
+  const reply = await attempt(op.ask(primary, 'CONFIG', 'GET', 'quorum-min-servers'))
+  const least = Number(parsePairs(reply)['quorum-min-servers'] ?? MIN_SERVERS)
+  if (size >= least) return
+  const needs = `quorum writes need ${least} (quorum-min-servers)`
+  const what = `The shard of ${primary.where} would have ${count(size, noun)}, but ${needs}`
+  throw new Mistake(`${what}; give it more nodes, or switch quorum writes off.`)
+}
+
+/** Null if the primary has no quorum writes, or leads a sync set. */
+export function lackOfLeader(primary: ClusterNode): string | null {
+  const { quorum } = infoOf(primary)
+  if (quorum === null || quorum.isLeader) return null
+  return `${primary.where} leads no sync set: ${quorum.trouble || quorum.state}`
+}
+
+/**
+ * Waits until a shard's primary answers, and its sync set has a majority without some nodes. The leader drops
+ * members that have left only after a while.
+ * @param gone as they were before they left; the last is about to leave
+ */
+export async function untilSpared(
+  op: Operation,
+  primaryId: string,
+  gone: readonly ClusterNode[],
+): Promise<void> {
+  const ids = gone.map(node => infoOf(node).quorum?.memberId)
+  await untilCluster(op, cluster => {
+    const primary = shardOf(cluster, primaryId)?.primary
+    if (primary === undefined) return null
+    if (!isHeard(primary))
+      return `${primary.where} does not answer, so ${gone.at(-1)!.where} may have the last copy`
+    if (!hasQuorumWrites(primary)) return null
+    const { members = [], needed = 0 } = infoOf(primary).quorum ?? {}
+    if (members.filter(({ id, confirms }) => confirms && !ids.includes(id)).length >= needed) return null
+    return `the sync set of ${primary.where} needs ${gone.at(-1)!.where} for its majority`
+  })
+}
