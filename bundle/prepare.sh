@@ -8,4 +8,12 @@ if [ ! -d node_modules/rolldown ]; then
     'globally from git, clone it and run "./install.sh --global".' >&2
   exit 1
 fi
+# npm sets this only in the clone that it makes of a git URL.
+[ -n "${_PACOTE_NO_PREPARE_-}" ] || exec node bundle/main.ts
+
+# There it hides what a script prints, so this goes to the terminal, if there is one.
+say() { (printf '\r%s\n' "$@" >/dev/tty) 2>/dev/null || true; }
+say 'Building Holdfast from git. This can take a few minutes ...'
 node bundle/main.ts
+say 'Holdfast is built. Once npm has ended, start it with: npx holdfast up' \
+  'If npm warns of the install script "prepare", it means this build.'
