@@ -6,10 +6,6 @@ import { CONDITIONS, type Code } from '../../../shared/health/conditions.ts'
 import { OF_A_DEPLOYMENT } from '../../../shared/health/observed-conditions.ts'
 import { type Alert, type Group, target } from './rule.ts'
 
-/** For the processes of a release that does not know this condition. */
-const before = (code: Code, expr: string): string =>
-  `${expr}\nunless on (${target}) holdfast_condition{code="${code}"}`
-
 const clockAhead = '(holdfast_time_seconds - timestamp(holdfast_time_seconds))'
 const ofNodes = `${clockAhead} and on (${target}) holdfast_cluster_node_info`
 
@@ -23,7 +19,6 @@ const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'comp
   HoldfastHostDown: { for: '1m', severity: 'warning' },
   HoldfastNoProxy: { or: byProxy('no-proxy', 'max by (namespace, job) (holdfast_proxy_primary_known) == 0') },
   HoldfastProxyDown: { or: byProxy('proxy-unready', 'holdfast_proxy_sentinels_connected == 0') },
-  HoldfastClientsNearLimit: { or: before('clients-near-limit', 'instance:holdfast_clients:ratio > 0.85') },
   HoldfastDiskStalled: { component: 'persistence' },
   HoldfastDiskFull: { component: 'persistence' },
   HoldfastDiskLow: { component: 'persistence' },
@@ -48,30 +43,11 @@ const PARTICULARS: Record<string, Partial<Pick<Alert, 'for' | 'severity' | 'comp
   },
   HoldfastStandbyBehind: { component: 'replication', for: '2m' },
   HoldfastSentinelTilt: { component: 'sentinel', for: '1m' },
-  HoldfastMemoryNearLimit: {
-    component: 'memory',
-    severity: 'critical',
-    or: before(
-      'memory-low',
-      'instance:holdfast_memory_used:ratio > 0.9\n' +
-        `and on (${target}) redis_instance_info{maxmemory_policy="noeviction"}`,
-    ),
-  },
-  HoldfastMachineMemoryLow: {
-    component: 'memory',
-    severity: 'critical',
-    or: before('machine-memory-low', 'redis_memory_used_rss_bytes / holdfast_memory_limit_bytes > 0.85'),
-  },
+  HoldfastMemoryNearLimit: { component: 'memory', severity: 'critical' },
+  HoldfastMachineMemoryLow: { component: 'memory', severity: 'critical' },
   HoldfastSlowClients: { component: 'performance', for: '5m' },
   HoldfastCpuStarved: { component: 'performance', for: '10m' },
-  HoldfastQuorumSlow: {
-    component: 'performance',
-    for: '10m',
-    or: before(
-      'quorum-slow',
-      'rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m]) > 0.05',
-    ),
-  },
+  HoldfastQuorumSlow: { component: 'performance', for: '10m' },
 }
 
 /** A template that gives the text of the row whose series has fired. */

@@ -24,8 +24,8 @@ export const persistence: Group<Alert> = {
       when: '> 86400',
       and: [
         `on (${target}) redis_rdb_changes_since_last_save > 0`,
-        // Earlier releases lack the metric, so it must not be asked to be 0.
-        `on (${target}) (redis_aof_enabled == 0\nunless on (${target}) holdfast_cache_mode == 1)`,
+        `on (${target}) redis_aof_enabled == 0`,
+        `on (${target}) holdfast_cache_mode == 0`,
       ],
       for: '10m',
       severity: 'warning',

@@ -185,8 +185,8 @@ export const sentinels: Group<Alert> = {
     },
     {
       name: 'HoldfastFailoversRepeated',
-      // Each sentinel sees a switch, and one leads a handover. Earlier releases count no handovers.
-      of: `${SWITCHES} - (${HANDOVERS} or 0 * ${SWITCHES})`,
+      // Each sentinel sees a switch, and one leads a handover.
+      of: `${SWITCHES} - ${HANDOVERS}`,
       when: '> 2.5',
       for: '0m',
       severity: 'warning',

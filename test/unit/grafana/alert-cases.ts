@@ -124,13 +124,6 @@ const availability: Record<string, AlertCase> = {
     at: '3m',
     summary: 'The primary a:1 of JOB refuses writes',
   },
-  // In a release without the condition.
-  HoldfastClientsNearLimit: {
-    series: { 'redis_connected_clients{@}': flat(9000), 'redis_config_maxclients{@}': flat(10_000) },
-    quiet: { 'redis_connected_clients{@}': flat(8000) },
-    at: '7m',
-    summary: 'Few connections are left: a:1 of JOB',
-  },
   HoldfastConnectionsRejected: {
     series: { 'redis_rejected_connections_total{@}': rising(1) },
     quiet: { 'redis_rejected_connections_total{@}': flat(7) },
@@ -284,7 +277,10 @@ const sentinel: Record<string, AlertCase> = {
     summary: 'm has another primary',
   },
   HoldfastFailoversRepeated: {
-    series: { 'holdfast_sentinel_switches_total{@,master_name="m"}': stepping(100, 130, 160, 190) },
+    series: {
+      'holdfast_sentinel_switches_total{@,master_name="m"}': stepping(100, 130, 160, 190),
+      'holdfast_sentinel_handovers_total{@,master_name="m"}': flat(0),
+    },
     quiet: { 'holdfast_sentinel_handovers_total{@,master_name="m"}': stepping(100, 130) },
     at: '59m',
     only: { ...group, master_name: 'm' },
@@ -315,6 +311,7 @@ const data: Record<string, AlertCase> = {
     // Time starts at 0 here, so the last save was more than a day ago.
     series: {
       'redis_rdb_last_save_timestamp_seconds{@}': flat(-90_000),
+      'holdfast_cache_mode{@}': flat(0),
       'redis_rdb_changes_since_last_save{@}': flat(5),
       'redis_aof_enabled{@}': flat(0),
     },
@@ -346,17 +343,6 @@ const data: Record<string, AlertCase> = {
     at: '20m',
     summary: 'Snapshots stop a:1 for 99.25ms (p99)',
   },
-  // In a release without the condition.
-  HoldfastMemoryNearLimit: {
-    series: {
-      'redis_memory_used_bytes{@}': flat(95),
-      'redis_memory_max_bytes{@}': flat(100),
-      'redis_instance_info{@,role="master",maxmemory_policy="noeviction"}': flat(1),
-    },
-    quiet: { 'redis_memory_max_bytes{@}': flat(0) },
-    at: '7m',
-    summary: 'The memory is nearly full: a:1 of JOB',
-  },
   HoldfastEvicting: {
     series: { 'redis_evicted_keys_total{@}': rising(3000) },
     quiet: { 'redis_evicted_keys_total{@}': rising(30) },
@@ -382,16 +368,6 @@ const data: Record<string, AlertCase> = {
     at: '40m',
     summary: 'Memory of a:1 is 2 times what its data needs',
   },
-  // In a release without the condition.
-  HoldfastMachineMemoryLow: {
-    series: {
-      'redis_memory_used_rss_bytes{@}': flat(90),
-      'holdfast_memory_limit_bytes{@}': flat(100),
-    },
-    quiet: { 'redis_memory_used_rss_bytes{@}': flat(50) },
-    at: '7m',
-    summary: 'A host or container is nearly out of memory: a:1 of JOB',
-  },
 }
 
 const quorum: Record<string, AlertCase> = {
@@ -408,16 +384,6 @@ const quorum: Record<string, AlertCase> = {
     at: '17m',
     only: group,
     summary: 'JOB is set to quorum writes, but has no sync set',
-  },
-  // In a release without the condition.
-  HoldfastQuorumSlow: {
-    series: {
-      'holdfast_quorum_wait_seconds_total{@}': rising(10),
-      'holdfast_quorum_waits_total{@}': rising(40),
-    },
-    quiet: { 'holdfast_quorum_waits_total{@}': rising(10_000) },
-    at: '20m',
-    summary: 'Replies wait long for a majority: a:1 of JOB',
   },
   HoldfastUnconfirmedRequests: {
     series: { 'holdfast_quorum_closed_connections_total{@}': stepping(20) },

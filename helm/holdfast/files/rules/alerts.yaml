@@ -243,11 +243,7 @@ groups:
           description: "{{ if eq $labels.code \"disk-low\" }}Enlarge the disk, or delete other files on it.{{ end }}{{ if eq $labels.code \"backup-disk-low\" }}Enlarge it, or lower backup-max-size or backup-retention.{{ end }}"
           runbook_url: "docs/runbook.md#holdfastdisklow"
       - alert: "HoldfastMemoryNearLimit"
-        expr: |-
-          holdfast_condition{code="memory-low"} == 1
-          or instance:holdfast_memory_used:ratio > 0.9
-          and on (namespace, job, instance) redis_instance_info{maxmemory_policy="noeviction"}
-          unless on (namespace, job, instance) holdfast_condition{code="memory-low"}
+        expr: "holdfast_condition{code=\"memory-low\"} == 1"
         for: "5m"
         labels:
           severity: "critical"
@@ -257,10 +253,7 @@ groups:
           description: "At the limit, writes get OOM. Delete keys, or run \"holdfast config set maxmemory <more>\"."
           runbook_url: "docs/runbook.md#holdfastmemorynearlimit"
       - alert: "HoldfastMachineMemoryLow"
-        expr: |-
-          holdfast_condition{code="machine-memory-low"} == 1
-          or redis_memory_used_rss_bytes / holdfast_memory_limit_bytes > 0.85
-          unless on (namespace, job, instance) holdfast_condition{code="machine-memory-low"}
+        expr: "holdfast_condition{code=\"machine-memory-low\"} == 1"
         for: "5m"
         labels:
           severity: "critical"
@@ -270,10 +263,7 @@ groups:
           description: "The system may kill the server. Give it more memory, or lower maxmemory."
           runbook_url: "docs/runbook.md#holdfastmachinememorylow"
       - alert: "HoldfastClientsNearLimit"
-        expr: |-
-          holdfast_condition{code="clients-near-limit"} == 1
-          or instance:holdfast_clients:ratio > 0.85
-          unless on (namespace, job, instance) holdfast_condition{code="clients-near-limit"}
+        expr: "holdfast_condition{code=\"clients-near-limit\"} == 1"
         for: "5m"
         labels:
           severity: "warning"
@@ -303,10 +293,7 @@ groups:
           description: "Every command is slower for it. Move other work off the host, or raise its CPU limit."
           runbook_url: "docs/runbook.md#holdfastcpustarved"
       - alert: "HoldfastQuorumSlow"
-        expr: |-
-          holdfast_condition{code="quorum-slow"} == 1
-          or rate(holdfast_quorum_wait_seconds_total[5m]) / rate(holdfast_quorum_waits_total[5m]) > 0.05
-          unless on (namespace, job, instance) holdfast_condition{code="quorum-slow"}
+        expr: "holdfast_condition{code=\"quorum-slow\"} == 1"
         for: "10m"
         labels:
           severity: "warning"
@@ -783,7 +770,7 @@ groups:
           description: "A failover, planned or not, took place within the last ten minutes."
           runbook_url: "docs/runbook.md#holdfastfailover"
       - alert: "HoldfastFailoversRepeated"
-        expr: "max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h])) - (sum by (namespace, job, master_name) (increase(holdfast_sentinel_handovers_total[1h])) or 0 * max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h]))) > 2.5"
+        expr: "max by (namespace, job, master_name) (increase(holdfast_sentinel_switches_total[1h])) - sum by (namespace, job, master_name) (increase(holdfast_sentinel_handovers_total[1h])) > 2.5"
         for: "0m"
         labels:
           severity: "warning"
@@ -944,8 +931,8 @@ groups:
           time() - redis_rdb_last_save_timestamp_seconds > 86400
           and on (namespace, job, instance) holdfast_build_info
           and on (namespace, job, instance) redis_rdb_changes_since_last_save > 0
-          and on (namespace, job, instance) (redis_aof_enabled == 0
-          unless on (namespace, job, instance) holdfast_cache_mode == 1)
+          and on (namespace, job, instance) redis_aof_enabled == 0
+          and on (namespace, job, instance) holdfast_cache_mode == 0
         for: "10m"
         labels:
           severity: "warning"
