@@ -82,7 +82,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['{cli/appliance/,examples/deploy/,Makefile}', 'unit/appliance/', 'integration/deploy/'],
   ['cli/jobs/import/', '*/cli/import'],
   ['cli/jobs/cluster/', '*/cluster/{plan,tool}'],
-  ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/'],
+  ['{cli/kubernetes/,helm/,Dockerfile}', 'unit/kubernetes/', 'integration/helm/', 'released/states'],
   ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
   ['{bundle/,shared/io/check-node,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
   ['{grafana,helm/holdfast/files}/', '**/grafana'],

@@ -19,7 +19,7 @@ export const LISTED: Partial<Record<Suite, readonly string[]>> = {
   short: [
     'integration/{cluster/full-cache,control/serving,deploy/first-failover,package/third-party}',
     'integration/{persistence/debug-persistence,security/commands,sentinel/sentinel-damage}',
-    'released/backups',
+    'released/{backups,states}',
     'simulation/{all-types,attempts,clock-skew,excuses,mends,seeds}',
     'simulation/{restore/choices,damage/double-damage,disks/rewrite,full-sync/base}',
     'simulation/cluster/{mends,tools}',

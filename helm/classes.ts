@@ -72,6 +72,7 @@ const OF_NODES = {
 }
 
 const LIVE = {
+  'rbac.create': false,
   commonAnnotations: MAP,
   'auth.oldPasswordSeconds': 60,
   ...below(['server'], { replicas: 5, updateStrategy: 'OnDelete', primaryLastHook: false }),
@@ -133,7 +134,6 @@ const ROLLING = {
   ...below(['sentinel'], { downAfterMilliseconds: 9000, failoverTimeoutMilliseconds: 90_000 }),
   'services.primary.port': 7000,
   ...below(['serviceAccount'], { create: false, name: 'ours' }),
-  'rbac.create': false,
   ...below(['podSecurityContext'], { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, runAsNonRoot: false }),
   ...below(['podSecurityContext'], { fsGroupChangePolicy: 'Always', 'seccompProfile.type': 'Unconfined' }),
   ...below(['securityContext'], { allowPrivilegeEscalation: true, readOnlyRootFilesystem: false }),
@@ -155,6 +155,7 @@ const REFUSED = {
   'cluster.enabled': true,
   ...below(['server', 'sentinel'], { port: 7000 }),
   'server.primaryPort': 7000,
+  'server.sharedConfig': 'no',
   ...below(['server.persistence', 'sentinel.persistence'], {
     enabled: false,
     size: '9Gi',
@@ -178,7 +179,6 @@ export const CHANGES: readonly Change[] = [
           controlToken: 'another-control-token',
         }),
         'tls.enabled': true,
-        'server.sharedConfig': 'no',
         'proxy.enabled': false,
       },
       refused: REFUSED,

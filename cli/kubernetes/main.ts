@@ -1,6 +1,6 @@
 /**
  * The program of the chart's pods: `main.ts server`, `main.ts sentinel`, and `main.ts check` for helm test.
- * `main.ts password` changes the password of a running set, and `main.ts primary-last` prepares an upgrade.
+ * `main.ts primary-last` prepares an upgrade.
  * `main.ts manager` carries out changes, and in cluster mode the servers run `main.ts cluster-node`.
  * `main.ts restore` fills a new release from a backup, and `main.ts take-over` stops following a server.
  * `main.ts proxy` takes the arguments of `holdfast proxy`, and `main.ts site` those of `holdfast site`.
@@ -39,7 +39,6 @@ import { Agent, type Part } from './state/agent.ts'
 import { inForce } from './state/in-force.ts'
 
 const FAILURES = new Map([
-  ['password', 'No new password'],
   ['restore', 'The restore has failed'],
   ['site', 'The command has failed'],
   ['take-over', 'The takeover has failed'],
@@ -55,7 +54,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   restore: 'task',
 }
 
-/** Null without a manager, where the mounted files are all that there is. */
+/** Null with Compose, where the mounted files are all that there is. */
 let agent: Agent | null = null
 
 function run(kind: Program, args: readonly string[]): Promise<void> {
@@ -216,13 +215,9 @@ async function main(role = ''): Promise<void> {
     await (await import('./site/command.ts')).runSite(process.env, process.argv.slice(3))
   else if (role === 'take-over')
     await (await import('./follow/take-over.ts')).takeOver(process.env, process.argv.slice(3), log)
-  else if (role === 'password') {
-    await (await import('./password.ts')).changePassword(process.env)
-    log('All take the new password, and the old one still counts')
-  } else {
+  else {
     const known =
-      'server, sentinel, proxy, cluster-node, manager, check, restore, site, take-over, ' +
-      'primary-last or password'
+      'server, sentinel, proxy, cluster-node, manager, check, restore, site, take-over or primary-last'
     throw new Error(`unknown command '${role}': use ${known}`)
   }
 }

@@ -46,7 +46,6 @@ export async function freeRollout(
     } catch (error) {
       const { message } = error as Error
       if (message !== told) log(`The update of ${name} cannot be looked after: ${message}`)
-      if (message.startsWith('403')) return
       told = message
     }
   }

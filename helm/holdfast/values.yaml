@@ -103,8 +103,8 @@ server:
   # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
   # `auto`: `receipt` for [a new release](#what-a-release-gets); an upgrade keeps what it has.
   quorumWrites: auto
-  # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes` or `no`. `prepare` is the step
-  # between them, which the manager takes by itself. `auto`: `yes` for a new release; an upgrade keeps what it has.
+  # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes` or `no`. `auto`: `yes` for a
+  # new release; an upgrade keeps what it has.
   sharedConfig: auto
   # -- Port that clients use.
   port: 6379
@@ -390,8 +390,8 @@ serviceAccount:
   annotations: {}
 
 rbac:
-  # -- Whether the chart makes [the Roles](#rights). With [Roles of your own](../../docs/kubernetes.md#roles-of-your-own),
-  # no manager carries out changes.
+  # -- Whether the chart makes [the Roles](#rights). Otherwise you
+  # [create the same](../../docs/kubernetes.md#roles-of-your-own).
   create: true
 
 # -- Security context of the pods. On OpenShift, which gives each namespace IDs of its own, these three IDs are left out.

@@ -69,12 +69,10 @@ export class Release {
       () => this.secret('holdfast-binding'),
       ({ host }) => host,
     )
-    // Manifests of the last release name the password's Secret instead.
-    const password = data.password ?? (await this.secret(data.passwordSecret!)).password!
     const name = this.values['tls.existingSecret']
     const own = name && (await this.secret(String(name)))
-    this.password = password
-    this.url = data.uri ?? `redis://default:${password}@${data.host}:${data.port}`
+    this.password = data.password ?? ''
+    this.url = data.uri!
     this.tls = data.caData
       ? { ca: data.caData, ...(own && { cert: own['tls.crt'], key: own['tls.key'] }) }
       : null

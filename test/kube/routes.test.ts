@@ -59,16 +59,13 @@ describe('a dependency', () => {
 describe('Roles of the user', () => {
   const release = useRelease('roles', { 'tls.enabled': true })
 
-  test('that have only the rights of a release without a manager', async () => {
+  test('that are those of the chart', async () => {
     const objects = (await release.manifests()).split(/^---$/m)
-    const roles = objects.filter(
-      text => /^kind: Role/m.test(text) && /name: holdfast-(label|endpoints)$/m.test(text),
-    )
-    await release.kubectl('apply -f -', roles.join('---').replace(/^.*resources: \[secrets\].*\n/gm, ''))
+    await release.kubectl('apply -f -', objects.filter(text => /^kind: Role/m.test(text)).join('---'))
     release.values = { ...release.values, 'rbac.create': false }
     await release.install()
     await release.helm('test')
     await expectWhole(release)
-    expect(await release.pods('manager')).toEqual([])
+    expect(await release.pods('manager')).toHaveLength(1)
   })
 })

@@ -12,7 +12,6 @@ const release = useRelease('settings', {
   'auth.oldPasswordSeconds': 0,
   'server.quorumWrites': 'no',
   'proxy.enabled': false,
-  'server.sharedConfig': 'no',
   'server.minReadySeconds': 0,
   'sentinel.minReadySeconds': 0,
 })
@@ -50,11 +49,6 @@ test('quorum writes are switched on; pod 0 is replaced last, and hands over', as
 })
 
 test('shared settings outlast the pods, until the values change; quorum writes are switched off', async () => {
-  await applications.through('shared settings on', 'planned', async () => {
-    await release.upgrade({ 'server.sharedConfig': 'yes' })
-    await release.untilEvent(/restart with sharedConfig yes/)
-    await release.untilEvent(/(is replaced.*){12}/s)
-  })
   expect(await release.ask(await primary(), 'CONFIG SET maxmemory 100mb timeout 500')).toBe('OK')
   const changed = { 'server.maxmemory': '120mb', 'server.quorumWrites': 'no' }
   await applications.through('quorum writes off', 'planned', () => release.upgrade(changed))
@@ -62,15 +56,11 @@ test('shared settings outlast the pods, until the values change; quorum writes a
   expect(await askAll('CONFIG GET timeout', 'server')).toEqual(['timeout,500'])
 })
 
-test('a new password that was first given to the pods, as without a manager', async () => {
+test('a new password in the Secret is rotated in', async () => {
   const [old, password] = [release.password, 'an "other" one']
   await applications.through('new password', 'planned', async () => {
-    await release.kubectl(
-      'exec -i holdfast-sentinel-0 -- node /app/kubernetes/main.js password',
-      `${password}\n`,
-    )
-    release.password = password
     await release.patchSecret('holdfast-auth', { password })
+    release.password = password
     await release.untilEvent(/old password is no longer valid/)
   })
   for (const component of ['server', 'sentinel'])
@@ -84,7 +74,7 @@ test('a changed Secret of users reaches all pods', async () => {
   await applications.through('other users', 'planned', async () => {
     await release.patchSecret('users', { 'server.acl': user, 'sentinel.acl': user })
     await release.untilEvent(/The Secret users has changed/)
-    await release.untilEvent(/(is replaced.*){18}/s)
+    await release.untilEvent(/(is replaced.*){6}/s)
   })
   for (const component of ['server', 'sentinel'])
     expect(await askAll('PING', component, ['shop', 'other'])).toEqual(['PONG'])

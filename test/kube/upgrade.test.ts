@@ -1,15 +1,15 @@
-/* From the chart and the image of the last release to these and back, by each route, while applications write. */
+/* From the chart and the image of 0.7.0 to these and back, by each route, while applications write. */
 import { describe, expect, test } from 'vitest'
 import { Applications } from './applications.ts'
 import { countDuring } from './counter.ts'
 import { useRelease } from './release.ts'
 
-const plain = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
+const plain = { 'server.quorumWrites': 'no', 'server.sharedConfig': 'no', 'proxy.enabled': false }
 const quick = { 'server.minReadySeconds': 5, 'sentinel.minReadySeconds': 5 }
 /** Its maxmemory leaves room for the proxies, which a rendering without the cluster cannot know. */
 const small = { ...quick, 'server.resources.limits.memory': '512Mi' }
 
-// The upgrade does not repeat the values in the column `once`. Proxies that the URL does not lead to are idle.
+// The upgrade does not repeat the values in the column `once`.
 describe.each([
   ['defaults', 'helm', 'helm', {}, {}, 'receipt', 'proxy', 2],
   ['asynchronous', 'helm', 'helm', quick, plain, 'no', 'primary', 0],
@@ -25,7 +25,7 @@ describe.each([
   ],
   ['moved', 'helm', 'manifests', small, {}, 'receipt', 'proxy', 2],
   ['cache', 'helm', 'manifests', { ...quick, cache: true }, {}, 'no', 'proxy', 2],
-  ['rendered', 'manifests', 'manifests', quick, {}, 'no', 'primary', 2],
+  ['rendered', 'manifests', 'manifests', quick, {}, 'receipt', 'proxy', 2],
 ] as const)('%s, from %s to %s', (name, from, to, values, once, quorumWrites, service, proxies) => {
   const release = useRelease(`upgrade-${name}`, { ...values, ...once }, from)
   const applications = new Applications(release)
@@ -51,10 +51,6 @@ describe.each([
 
   test('every pod is replaced, and no write is lost', async () => {
     release.version = 'released'
-    // A Secret that was applied loses its keys when the chart's, which has none, is applied over it.
-    const data = { password: btoa('by-hand'), 'control-token': btoa('token') }
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'holdfast-auth' }, data }
-    if (from === 'manifests') await release.kubectl('apply -f -', JSON.stringify(secret))
     await release.install()
     await release.settled()
     await applications.start()

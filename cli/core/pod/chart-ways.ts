@@ -78,13 +78,6 @@ export function chartWay(release: Release, words: readonly string[]): ChartWay |
     case 'init':
       return { why: 'the chart writes the configuration', command: helmSet(release, '<value>=<setting>') }
     case 'rotate-password':
-      if (!release.hasManager) {
-        const why = 'the pods take the password from their Secret; docs/kubernetes.md has the further steps'
-        return {
-          why,
-          command: kubectl(release, `exec -i ${release.pod} -- node /app/kubernetes/main.js password`),
-        }
-      }
       return {
         why: `the release follows the password in its Secret, which is ${fullname}-auth or your own`,
         command: kubectl(release, `patch secret ${fullname}-auth -p '{"stringData":{"password":"<new>"}}'`),

@@ -14,8 +14,6 @@ export interface Release {
   /** The pod that this process runs in. */
   readonly pod: string
   readonly isCluster: boolean
-  /** False with Roles of the user's. */
-  readonly hasManager: boolean
   /** Whether its manifests are rendered and applied, so that helm does not know it. */
   readonly isRendered: boolean
   /** host:port of the proxies' Service. */
@@ -41,7 +39,6 @@ export function ownRelease(): Release | null {
     namespace: env.POD_NAMESPACE ?? '',
     pod: env.POD_NAME ?? '',
     isCluster: Boolean(cluster),
-    hasManager: Boolean(env.HOLDFAST_STATE),
     isRendered: Boolean(env.HOLDFAST_RENDERED),
     url: url || undefined,
     hosts: [...addresses.map(each => each && hostOf(each)), env.POD_NAME, env.POD_IP].flatMap(

@@ -10,23 +10,23 @@ import { Reconciler } from './reconciler.ts'
 
 const STATE_POLL_MS = 200
 
-/** Never resolves. With Roles of the user's there is no state, and it only looks after the shards. */
+/** Never resolves. */
 export async function manage(env: NodeJS.ProcessEnv, log: (text: string) => void): Promise<void> {
-  const release = env.HOLDFAST_STATE ? new Reconciler(env, log) : null
+  const release = new Reconciler(env, log)
   const shards = env.HOLDFAST_SHARDS ? new ShardKeeper(env, log) : null
   const probes = createServer(({ url }, response) => {
-    const pending = release?.pending ?? shards?.pending ?? null
+    const pending = release.pending ?? shards?.pending ?? null
     const status = url === '/healthz' ? 200 : url !== '/readyz' ? 404 : pending === null ? 200 : 503
     response.writeHead(status, { 'content-type': 'text/plain' }).end(status === 503 ? `${pending}\n` : '')
   })
   probes.listen(requiredNumber(env, 'HOLDFAST_PROBE_PORT'), required(env, 'POD_IP'))
   await Promise.all([
-    release && repeat(() => release.round()),
-    release && repeat(() => release.observe()),
+    repeat(() => release.round()),
+    repeat(() => release.observe()),
     shards &&
       repeat(async () => {
-        shards.wantedSizes = release?.wantedSizes ?? {}
-        return release?.hasState === false ? STATE_POLL_MS : shards.round()
+        shards.wantedSizes = release.wantedSizes
+        return release.hasState ? shards.round() : STATE_POLL_MS
       }),
   ])
 }

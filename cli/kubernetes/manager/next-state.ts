@@ -23,7 +23,13 @@ export interface Next {
 /** Sentences on values that the release does not take, or that helm would have refused. */
 export function refusalsOf(state: State, wish: Wish): string[] {
   const modes = modesOf(state, wish)
-  const refused = [changeOfFixed(state, wish.fixed), lackOfMemory(wish.memory, state)]
+  const { sharedConfig = state.sharing } = wish.given
+  const refused = [
+    changeOfFixed(state, wish.fixed),
+    sharedConfig !== state.sharing &&
+      'server.sharedConfig: a running release cannot change this. Set it to auto',
+    lackOfMemory(wish.memory, state),
+  ]
   return [
     ...refused.map(text => text && `These values are refused: ${text}.`),
     modes.quorumWrites !== 'no' &&
@@ -35,8 +41,8 @@ export function refusalsOf(state: State, wish: Wish): string[] {
   ].flatMap(text => text || [])
 }
 
-function modesOf({ modes, revisions }: State, { given, revision }: Wish): Modes {
-  return { ...(revisions[revision] ?? modes), ...given }
+function modesOf({ modes, revisions, sharing }: State, { given, revision }: Wish): Modes {
+  return { ...(revisions[revision] ?? modes), ...given, sharedConfig: sharing }
 }
 
 /** @param isStalled a rollout makes no progress, perhaps because of what is to be changed */
@@ -55,7 +61,9 @@ export function nextState(
     for (const { component, uid } of pods) if (replaced.includes(component)) outdated.add(uid)
   }
   const modes = modesOf(before, wish)
-  const revisions = Object.entries({ ...before.revisions, [wish.revision]: modes }).slice(-REVISIONS_MAX)
+  const revisions = Object.entries<Modes>({ ...before.revisions, [wish.revision]: modes }).slice(
+    -REVISIONS_MAX,
+  )
   const proxies = pods.filter(({ component }) => component === 'proxy')
   const state = {
     ...before,
@@ -85,22 +93,16 @@ export function nextState(
   const lack = rollout ?? byUser ?? (outdated.size > 0 ? 'Pods are being replaced one by one.' : null)
   if (lack === null) {
     if (!state.lacksMemory) state.maxmemory = maxmemory
-    state.sharingBefore = state.sharing
     if (!state.hasTls && !wish.tls.isOn) state.certificate = null
   }
-  // Under `yes` the pods log in as a user whom a server under `no` does not know.
-  const sharing = state.sharing === 'prepare' ? modes.sharedConfig : 'prepare'
-  const maySwitch = (lack === null || isStalled) && pods.every(({ isManaged }) => isManaged)
-  if (state.sharing !== modes.sharedConfig && (lack === null || sharing === state.sharingBefore)) {
-    Object.assign(state, { sharing, sharingBefore: state.sharing })
-    step(`The pods restart with sharedConfig ${sharing}.`, 'server', 'sentinel')
-  } else if (state.hasTls !== wish.tls.isOn && maySwitch && (state.hasTls || state.certificate)) {
+  const maySwitch = lack === null || isStalled
+  if (state.hasTls !== wish.tls.isOn && maySwitch && (state.hasTls || state.certificate)) {
     state.hasTls = wish.tls.isOn
     const text = `TLS is switched ${state.hasTls ? 'on' : 'off'}, and clients must connect that way now.`
     // The links of a cluster's bus outlast the switch.
     step(text, ...(wish.memory.isCluster ? ['server'] : []))
   }
-  const isLeft = outdated.size > 0 || state.sharing !== modes.sharedConfig || state.hasTls !== wish.tls.isOn
+  const isLeft = outdated.size > 0 || state.hasTls !== wish.tls.isOn
   const lackOfProxy = state.usesProxy === modes.proxy ? null : 'No proxy is ready yet.'
   const waits = isLeft ? (lack ?? 'Pods are being changed.') : lackOfProxy
   return { state: { ...state, outdated: [...outdated] }, steps, waits }

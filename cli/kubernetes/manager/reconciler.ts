@@ -13,9 +13,16 @@ import { required } from '../pod.ts'
 import { type Secret, Secrets } from '../secrets.ts'
 import { putInForce } from '../state/in-force.ts'
 import { needsOf, steadied } from '../state/memory.ts'
-import { changeOfFixed, STATE_KEY, type State, VOLUME_KEY } from '../state/state.ts'
+import {
+  changeOfFixed,
+  FORMAT,
+  readFound,
+  readState,
+  STATE_KEY,
+  type State,
+  VOLUME_KEY,
+} from '../state/state.ts'
 import { bindingOf } from './binding.ts'
-import { askEarlierServer, earlierNote, hadProxy } from './earlier-chart.ts'
 import { Events } from './events.ts'
 import { firstState, pastOf } from './first-state.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
@@ -109,15 +116,11 @@ export class Reconciler {
     const { data, mark } = await new Roster(this.env).read()
     const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
     if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
-    if (!data?.wish) {
-      // It would be out of date when the release is upgraded again.
-      await this.secrets.patch(secret, { [STATE_KEY]: null })
-      return this.wait('The manifests are those of a chart without this manager.')
-    }
+    if (!data?.wish) return this.wait(`The ConfigMap ${this.env.HOLDFAST_ROSTER} has no wish.`)
     const wish: Wish = JSON.parse(data.wish)
     const workloads = await readWorkloads(this.api, this.namespace, wish)
     if (!secret.data[STATE_KEY]) return this.begin(wish, secret, workloads)
-    const state: State = JSON.parse(secret.data[STATE_KEY])
+    const state = this.stateIn(secret)
     this.heardAt = null
     putInForce(this.env, state)
     this.hasState = true
@@ -148,6 +151,16 @@ export class Reconciler {
     // With `OnDelete` no rollout is under way.
     const rollout = wish.evicted.includes('server') ? workloads.rollout : null
     return this.wait(this.warnings[0] ?? shrinking ?? next.waits ?? rollout)
+  }
+
+  /** One that cannot be read stops the manager, and stays as it is. */
+  private stateIn({ name, data }: Secret): State {
+    try {
+      return readState(data[STATE_KEY]!, `The Secret ${name}`)
+    } catch (error) {
+      this.warnings = [(error as Error).message]
+      throw error
+    }
   }
 
   private async advance(
@@ -186,28 +199,17 @@ export class Reconciler {
 
   private async begin(wish: Wish, secret: Secret, { pods }: Workloads): Promise<number> {
     const said = Object.entries(secret.data).filter(([key]) => key.startsWith(VOLUME_KEY))
-    const volumes = new Map(said.map(([key, text]) => [key.slice(VOLUME_KEY.length), JSON.parse(text)]))
+    const volumes = new Map(
+      said.map(([key, text]) => [key.slice(VOLUME_KEY.length), readFound(text, `${key} in ${secret.name}`)]),
+    )
     if (volumes.size > 0) this.heardAt ??= Date.now()
-    const note = await earlierNote(this.env, this.api, wish)
-    const running = await askEarlierServer(
-      this.env,
-      await this.sources.read(wish, 'unknown'),
-      pods,
-      note.maxmemory,
-    )
-    const past = pastOf(
-      wish,
-      volumes,
-      running?.found ?? null,
-      pods,
-      Date.now() - (this.heardAt ?? Date.now()),
-    )
+    const past = pastOf(wish, volumes, pods, Date.now() - (this.heardAt ?? Date.now()))
     if (typeof past === 'string') return this.wait(past)
     const wanted = await this.sources.read(wish, past.found)
     this.warnings = wanted.problems
-    const state = firstState(wish, wanted, past, hadProxy(pods, note.proxy))
+    const state = past.running ?? firstState(wish, wanted, past.found)
     if (state === null) return this.wait(wanted.problems[0] ?? 'A Secret has only a newline under its key.')
-    await this.write(secret, null, { ...state, needs: running?.needs ?? state.needs })
+    await this.write(secret, null, state)
     const { quorumWrites, sharedConfig, proxy } = state.modes
     const modes = `quorumWrites=${quorumWrites}, sharedConfig=${sharedConfig} and proxy.enabled=${proxy}`
     await this.events.tell(
@@ -221,7 +223,9 @@ export class Reconciler {
     const textOf = (each: State | null): string => JSON.stringify({ ...each, writtenAt: 0 })
     if (textOf(before) === textOf(state)) return false
     const others = Object.keys(secret.data).map(key => [key, null])
-    const text = JSON.stringify({ ...state, writtenAt: Date.now() })
+    const text = JSON.stringify({ ...state, format: FORMAT, writtenAt: Date.now() })
+    // No pod could start by a state that this refuses.
+    readState(text, 'The next step')
     await this.secrets.patch(secret, { ...Object.fromEntries(others), [STATE_KEY]: text })
     return true
   }
@@ -241,7 +245,7 @@ export class Reconciler {
 
 /** Until a server has served, the state follows the values at once, and the pods start again by it. */
 function beforeServing(state: State, wish: Wish, wanted: Wanted, hasServed: boolean): Next {
-  const past = { found: state.stage === 'new' ? null : state, isServing: false }
-  const next = hasServed ? { ...state, stage: 'serving' as const } : firstState(wish, wanted, past, false)
+  const found = state.stage === 'new' ? null : state
+  const next = hasServed ? { ...state, stage: 'serving' as const } : firstState(wish, wanted, found)
   return { state: next ?? state, steps: [], waits: 'No server is ready yet.' }
 }

@@ -13,9 +13,9 @@ import { operate } from '../../core/operation/operation.ts'
 import { directiveOf } from '../../jobs/settings/everywhere.ts'
 import { addPasswords, removePasswords, usePasswords } from '../../jobs/settings/rotation.ts'
 import { releaseTarget } from '../access.ts'
-import { type PodsPlan, planForPods } from '../password.ts'
 import type { State } from '../state/state.ts'
 import type { Next } from './next-state.ts'
+import { type PodsPlan, planForPods } from './password-plan.ts'
 import type { ReleasePod } from './workloads.ts'
 
 /** Between two looks for processes that have missed a step. */

@@ -10,7 +10,7 @@ import { connect, createServer } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { TLS_FILES } from '../pod.ts'
 import type { Secrets } from '../secrets.ts'
-import { type Certificate, type Found, type State, UNKNOWN } from '../state/state.ts'
+import type { Certificate, Found, State } from '../state/state.ts'
 import type { Source, Wish } from './wish.ts'
 
 /** What cannot be read is missing, and `problems` says why. */
@@ -41,14 +41,13 @@ export class Sources {
     this.authority = `${fullname} of ${namespace}`.slice(0, 64)
   }
 
-  /** @param had null for a new release; `unknown` while that is not known, so that nothing is filled in */
-  async read({ auth, bus, tls, inputs }: Wish, had: Found | null | 'unknown'): Promise<Wanted> {
+  /** @param known null for a new release */
+  async read({ auth, bus, tls, inputs }: Wish, known: Found | null): Promise<Wanted> {
     const problems: string[] = []
-    const known = had === 'unknown' ? null : had
     const keysOf = async (source: Source, keys: string[], filling: () => Promise<string[]>) => {
       const secret = await this.secrets.read(source.secret)
       let texts = keys.map(key => secret?.data[key] ?? '')
-      if (texts.includes('') && secret !== null && source.isOwn && had !== 'unknown') {
+      if (texts.includes('') && secret !== null && source.isOwn) {
         const made = await filling()
         texts = keys.map((key, at) => texts[at] || (made[keys.indexOf(key)] ?? ''))
         await this.secrets.patch(secret, Object.fromEntries(keys.map((key, at) => [key, texts[at] || null])))
@@ -68,7 +67,7 @@ export class Sources {
     const [password, controlToken] = await logins(
       auth,
       [auth?.passwordKey ?? '', auth?.tokenKey ?? ''],
-      latest || (known === UNKNOWN ? '' : newLogin()),
+      latest || newLogin(),
       known?.controlToken || newLogin(),
     )
     let [busSecret] = await logins(bus, ['secret'], known?.busSecret || newLogin())
@@ -76,7 +75,7 @@ export class Sources {
       problems.push(`The key secret of the Secret ${bus!.secret} needs ${BUS_SECRET_MIN} characters or more.`)
       busSecret = undefined
     }
-    // Servers that run with a certificate which only their Secret has would not trust a new one.
+    // A volume without a copy of the state lacks the certificate, and clients would not trust a new one.
     const isOnlyThere = known?.hasTls === true && known.certificate === null
     const filling = async (): Promise<string[]> => (isOnlyThere ? [] : this.own(tls, known))
     const [ca, cert, key] =

@@ -13,7 +13,7 @@ export interface ReleasePod {
   readonly node: string
   readonly zone: string
   readonly isReady: boolean
-  /** It runs by the state, as the pods of earlier charts do not. */
+  /** It runs by the state. Beside a server or a sentinel that does not, the manager makes none. */
   readonly isManaged: boolean
 }
 

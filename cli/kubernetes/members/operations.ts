@@ -24,7 +24,7 @@ export function onPods<T>(
 }
 
 /**
- * Sentinels may remember an earlier release, so the mark overrules them if it can be read.
+ * Sentinels may remember an earlier release, so the mark overrules them where there is one.
  * @param mayOmit whether to go on without silent servers, unless their volumes are known to have had data
  */
 export async function foundPods(op: Operation, mark: Reading['mark'], mayOmit: boolean): Promise<void> {

@@ -12,9 +12,9 @@ const FOUNDED = 'holdfast.io/founded'
 const POLL_MS = 5000
 
 export interface Reading {
-  /** `unknown`: the pod may not read it. `needless`: without volumes, a release may always begin anew. */
+  /** `unknown`: Compose has no mark. `needless`: without volumes, a release may always begin anew. */
   readonly mark: 'set' | 'unset' | 'unknown' | 'needless'
-  /** Null if the pod may not read it. */
+  /** Null without a ConfigMap. */
   readonly data: Readonly<Record<string, string>> | null
   /** Resolves when it is worth reading again. */
   outdated(): Promise<unknown>
@@ -50,7 +50,7 @@ export class Roster {
     const { api, name, isEphemeral } = this
     const path = `${this.path}?fieldSelector=metadata.name%3D${name}`
     const text = await api?.ask('GET', path).catch((error: Error) => {
-      if (!error.message.startsWith('403')) throw new Mistake(`${name} cannot be read: ${error.message}`)
+      throw new Mistake(`${name} cannot be read: ${error.message}`)
     })
     if (text === undefined) {
       const outdated = (): Promise<void> => sleep(POLL_MS, undefined, { ref: false })

@@ -8,8 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { readEdited } from '../../../shared/io/disk/config-files.ts'
 import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-news.ts'
+import { Api } from '../api.ts'
 import { ANSWER_MS, contact } from '../contact.ts'
 import { type Credentials, readCredentials, required, requiredNumber } from '../pod.ts'
+import { Secrets } from '../secrets.ts'
 import {
   type Directives,
   type OwnValues,
@@ -23,7 +25,7 @@ import { followState } from './follower.ts'
 import { putFile, putInForce, runPath } from './in-force.ts'
 import { lackOfMemory, maxmemoryInForce } from './memory.ts'
 import { certificateOf, changeOfFixed, type State } from './state.ts'
-import { FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
+import { checkCopy, FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
 
 const LOOK_EVERY_MS = 100
 /** After a switch of TLS, the proxies have this long to get the replies to their last requests. */
@@ -58,8 +60,10 @@ export class Agent {
   /** Resolves when the pod may start. */
   async begin(): Promise<void> {
     const { env, given, log } = this
+    if (this.part === 'server') checkCopy(given, log)
     const volume = this.part === 'server' ? () => foundOnVolume(given) : null
-    followState(given, { volume, hear: state => this.hear(state), log })
+    const secrets = new Secrets(new Api(given), required(given, 'POD_NAMESPACE'))
+    followState(given, { secrets, volume, hear: state => this.hear(state), log })
     for (let told = '', looks = 0; this.obstacle() !== null; await sleep(LOOK_EVERY_MS)) {
       if (++looks > 10 && this.obstacle() !== told) log(`This pod waits: ${(told = this.obstacle()!)}`)
     }
@@ -82,7 +86,7 @@ export class Agent {
     const { latest: state, own, given } = this
     const { POD_NAMESPACE: namespace, HOLDFAST_FULLNAME: name } = given
     const manager = `"kubectl logs --namespace ${namespace} deployment/${name}-manager"`
-    if (state === null) return `the manager has not filled the Secret ${given.HOLDFAST_STATE}; see ${manager}`
+    if (state === null) return `the Secret ${given.HOLDFAST_STATE} has no state for it; see ${manager}`
     if (own.hasControlTls && !certificateOf(state)) return `there is no certificate yet; see ${manager}`
     const { fixed, memory } = own
     if (memory && maxmemoryInForce(memory, state) === null) return lackOfMemory(memory, state)
@@ -160,8 +164,8 @@ export class Agent {
 
 /** What a process takes from the state at its start. */
 function startOf(state: State): string {
-  const { modes, sharing, maxmemory, password, rotation, busSecret, hasTls } = state
-  return JSON.stringify([modes, sharing, maxmemory, password, rotation?.passwords, busSecret, hasTls])
+  const { modes, maxmemory, password, rotation, busSecret, hasTls } = state
+  return JSON.stringify([modes, maxmemory, password, rotation?.passwords, busSecret, hasTls])
 }
 
 function lastingOf(state: State): string {

@@ -1,17 +1,18 @@
 /**
  * A pod's copy of the state. It comes from the API; while that fails, from the pod's last copy or from the
- * mounted Secret, whichever is newer. So a pod starts without the manager, and without the API.
+ * mounted Secret, whichever is newer. So a pod starts without the manager, and without the API. A state
+ * that cannot be read is passed over like a failure of the API, and nothing is written in its place.
  */
-import { Api } from '../api.ts'
 import { required } from '../pod.ts'
-import { type Secret, Secrets } from '../secrets.ts'
+import type { Secret, Secrets } from '../secrets.ts'
 import { runPath, stateAt } from './in-force.ts'
-import { type Found, STATE_KEY, type State, VOLUME_KEY } from './state.ts'
+import { type Found, readState, STATE_KEY, type State, VOLUME_KEY } from './state.ts'
 
 /** How long a starting pod waits for the API before it takes a copy. */
 const FIRST_ANSWER_MS = 5000
 
 interface FollowerOptions {
+  readonly secrets: Pick<Secrets, 'follow' | 'patch'>
   /** Only a server may write: it puts back a state that was wiped, or says what its volume has. */
   readonly volume: (() => Found | null) | null
   readonly hear: (state: State) => void
@@ -20,7 +21,7 @@ interface FollowerOptions {
 
 /** Goes on for the life of the process, which it does not prolong. */
 export function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): void {
-  const { volume, hear, log } = options
+  const { secrets, volume, hear, log } = options
   const name = required(env, 'HOLDFAST_STATE')
   let last: State | null = null
   const take = (state: State | null): void => {
@@ -28,13 +29,23 @@ export function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): v
     last = state
     hear(state)
   }
+  const faults = new Set<string>()
+  const readable = (read: () => State | null): State | null => {
+    try {
+      return read()
+    } catch (error) {
+      const { message } = error as Error
+      if (!faults.has(message)) log(message)
+      faults.add(message)
+      return null
+    }
+  }
   const takeCopy = (): void => {
     const copies = [runPath(env, STATE_KEY), required(env, 'HOLDFAST_STATE_FILE')].flatMap(
-      path => stateAt(path) ?? [],
+      path => readable(() => stateAt(path)) ?? [],
     )
     take(copies.sort((a, b) => b.writtenAt - a.writtenAt)[0] ?? null)
   }
-  const secrets = new Secrets(new Api(env), required(env, 'POD_NAMESPACE'))
   const mend = (secret: Secret): Promise<void> =>
     last === null
       ? secrets.patch(secret, { [VOLUME_KEY + env.POD_NAME]: JSON.stringify(volume!()) })
@@ -43,10 +54,11 @@ export function followState(env: NodeJS.ProcessEnv, options: FollowerOptions): v
   const heard = (secret: Secret | null): void => {
     clearTimeout(slow)
     const text = secret?.data[STATE_KEY]
-    if (text) return take(JSON.parse(text))
+    const state = text ? readable(() => readState(text, `The Secret ${name}`)) : null
+    if (state !== null) return take(state)
     takeCopy()
     // After a conflict the watch tells of the other change, and after any other failure it is read again.
-    if (secret !== null && volume !== null) mend(secret).catch(() => {})
+    if (!text && secret !== null && volume !== null) mend(secret).catch(() => {})
   }
   secrets.follow(name, heard, ({ message }, isFirst) => {
     if (isFirst) log(`The Secret ${name} cannot be read: ${message}`)

@@ -1,22 +1,22 @@
 /**
- * Presents the state to the rest of a pod's code as the chart presents values and Secrets to a pod without a
- * manager: in variables, and in the files that they name. The files are in the pod's shared memory, so they
- * outlast a restart of the container, and a command that is run in the pod finds them.
+ * Presents the state to the rest of a pod's code in variables, and in the files that they name, as the
+ * example for Compose presents its values. The files are in the pod's shared memory, so they outlast a
+ * restart of the container, and a command that is run in the pod finds them.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { required, TLS_FILES } from '../pod.ts'
 import { usesNodeUser } from './directives.ts'
-import { certificateOf, STATE_KEY, type State } from './state.ts'
+import { certificateOf, readState, STATE_KEY, type State } from './state.ts'
 
 export function runPath(env: NodeJS.ProcessEnv, name: string): string {
   return join(required(env, 'HOLDFAST_RUN'), name)
 }
 
-/** Null if there is no such file. */
+/** Null if there is no such file. It throws like `readState`. */
 export function stateAt(path: string): State | null {
-  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : null
+  return existsSync(path) ? readState(readFileSync(path, 'utf8'), `The file ${path}`) : null
 }
 
 /** A file that has the text already is left alone, because a server reads changed certificates anew. */

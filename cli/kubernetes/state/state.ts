@@ -5,130 +5,158 @@
  *
  * It is the key `state` of a Secret that the chart renders without data. The chart reads some of its fields.
  */
-import { parseMemory } from '../../../shared/config/numbers.ts'
+import {
+  anyString,
+  assumed,
+  flag,
+  type Infer,
+  listOf,
+  oneOf,
+  optional,
+  orNull,
+  parsed,
+  port,
+  record,
+  type Schema,
+} from '../../../shared/replication/schema.ts'
 
 export const STATE_KEY = 'state'
 /** Before the name of a server's pod: the key under which that pod says what its volume has. */
 export const VOLUME_KEY = 'volume.'
+/**
+ * It rises only with a change that a reader of this format must not overlook: a new field is `optional`, and
+ * the manager keeps the fields that it does not know. The chart's `holdfast.guardState` has the number too.
+ */
+export const FORMAT = 1
 
-export type Sharing = 'yes' | 'prepare' | 'no'
+const amount: Schema<number> = assumed(Number.isFinite)
+const strings = listOf(anyString)
+const byName = <Value>(schema: Schema<Value>): Schema<Readonly<Record<string, Value>>> =>
+  assumed(value => record({})(value) && Object.values(value).every(schema))
 
-export interface Modes {
+/** With `prepare` the servers share their settings, but the pods log in as `default`. Only 0.7.0 chose it. */
+const sharing = oneOf(['yes', 'prepare', 'no'])
+
+const modes = record({
   /** As the directive takes it. */
-  readonly quorumWrites: string
-  readonly sharedConfig: Sharing
-  readonly proxy: boolean
-}
+  quorumWrites: oneOf<string>(['no', 'optional', 'receipt', 'fsync']),
+  /** In a state, `sharing` is what counts. */
+  sharedConfig: sharing,
+  proxy: flag,
+})
 
 /** In PEM format. */
-export interface Certificate {
-  readonly ca: string
-  readonly cert: string
-  readonly key: string
-}
+const certificate = record({ ca: anyString, cert: anyString, key: anyString })
 
-/** Values that a release cannot change, by their paths. */
-export type Fixed = Readonly<Record<string, unknown>>
-
-/** What a volume or a running server tells of a release that has no state. */
-export interface Found {
+const found = record({
   /** The proxies leave no trace in the configuration of a server. */
-  readonly modes: Omit<Modes, 'proxy'> & Partial<Modes>
+  modes: record({ ...modes.fields, proxy: optional(flag) }),
   /** Bytes; 0 for no bound. */
-  readonly maxmemory: number
+  maxmemory: amount,
   /** These three are '' if there is none. */
-  readonly password: string
-  readonly controlToken: string
-  readonly busSecret: string
-  readonly hasTls: boolean
+  password: anyString,
+  controlToken: anyString,
+  busSecret: anyString,
+  hasTls: flag,
   /** It is there before TLS is switched on, and until it is off. */
-  readonly certificate: Certificate | null
-}
+  certificate: orNull(certificate),
+})
 
-/** A release of an earlier chart whose servers had no volumes, and have all been replaced at once. */
-export const UNKNOWN: Found = {
-  modes: { quorumWrites: 'no', sharedConfig: 'yes' },
-  maxmemory: 0,
-  password: '',
-  controlToken: '',
-  busSecret: '',
-  hasTls: false,
-  certificate: null,
-}
-
-export interface State extends Found {
+const state = record({
+  ...found.fields,
+  /** A state without it has format 1. */
+  format: optional(oneOf([FORMAT])),
   /** Wall-clock ms. It orders the copies while the API does not answer. */
-  readonly writtenAt: number
+  writtenAt: amount,
   /**
    * `new`: no server has served, and the volumes were empty, so the whole state follows the values at once.
    * `idle`: the same with volumes that have data, whose modes stay. `serving`: a change takes steps.
    */
-  readonly stage: 'new' | 'idle' | 'serving'
-  readonly fixed: Fixed
+  stage: oneOf(['new', 'idle', 'serving']),
+  /** Values that a release cannot change, by their paths. */
+  fixed: byName(assumed<unknown>()),
   /** What the release is to have, and so what `auto` stands for. */
-  readonly modes: Modes
+  modes,
   /** The modes of helm's last revisions, to which a rollback returns. */
-  readonly revisions: Readonly<Record<number, Modes>>
+  revisions: byName(modes),
   /** Whether the manifests were only rendered, so that helm does not know the release. */
-  readonly isRendered?: boolean
-  /** The step on the way to `modes.sharedConfig`. */
-  readonly sharing: Sharing
-  /** The step before, while some pods may still have it; else the same. */
-  readonly sharingBefore: Sharing
+  isRendered: optional(flag),
+  /** Whether the servers share their settings. It stays as it is once the release serves. */
+  sharing,
   /** Whether the URL leads to the proxies. */
-  readonly usesProxy: boolean
+  usesProxy: flag,
   /** Their Service, if the release is to have them. */
-  readonly proxyService: { readonly host: string; readonly port: number } | null
+  proxyService: orNull(record({ host: anyString, port })),
   /** The least `maxmemory` and memory limit that the data needs, in bytes. */
-  readonly needs: { readonly maxmemory: number; readonly limit: number }
+  needs: record({ maxmemory: amount, limit: amount }),
   /** Whether the values give less than that, so that servers run with a higher `maxmemory` than theirs. */
-  readonly lacksMemory?: boolean | undefined
+  lacksMemory: optional(flag),
   /**
    * Null except during a rotation. The pods log in with `password`, and take all of these, the oldest first.
    * `since` is when the last became the one in use, in wall-clock ms.
    */
-  readonly rotation: { readonly passwords: readonly string[]; readonly since: number | null } | null
+  rotation: orNull(record({ passwords: strings, since: orNull(amount) })),
   /** A digest of the Secrets that pods read only at their start. */
-  readonly inputs: string
+  inputs: anyString,
   /** Whether the manager has scaled the servers above the values, to keep a majority. */
-  readonly isScaledUp: boolean
+  isScaledUp: flag,
   /** For the control ports while the Secret has no usable certificate, so that no pod has to wait for it. */
-  readonly standIn?: Certificate | undefined
+  standIn: optional(certificate),
   /** Sentences on the changes that the manager cannot carry out. `holdfast status` repeats them. */
-  readonly blocked?: readonly string[]
+  blocked: optional(strings),
   /** The UIDs of pods that must be replaced. */
-  readonly outdated: readonly string[]
+  outdated: strings,
   /** The nodes and zones in which pods of the release have run, the latest last. */
-  readonly places: Readonly<Record<'node' | 'zone', readonly string[]>>
+  places: record({ node: strings, zone: strings }),
+})
+
+export type Modes = Infer<typeof modes>
+export type Certificate = Infer<typeof certificate>
+export type State = Infer<typeof state>
+export type Fixed = State['fixed']
+/** What a volume tells of a release that has no state: a copy of one, or the gist of a configuration. */
+export type Found = Infer<typeof found>
+
+/** A later release has written the state. Nothing may take its place. */
+export class NewerState extends Error {}
+
+/**
+ * @param where begins the sentence of an error, such as `The Secret holdfast-state`
+ * @throws if the text is damaged or of a later format; the message shows no value, which may be a password
+ */
+export function readState(text: string, where: string): State {
+  const value: Readonly<Record<string, unknown>> | null = parsed(text, record({}))
+  if (state(value)) return value
+  if (amount(value?.format) && value.format > FORMAT) {
+    throw new NewerState(
+      `${where} has a state of format ${value.format}, and this release of Holdfast reads only format ` +
+        `${FORMAT}. Use the later release that has written it.`,
+    )
+  }
+  const wrong = value && Object.entries(state.fields).find(([name, fits]) => !fits(value[name]))
+  const fault = wrong ? `its field ${wrong[0]} is missing or wrong` : 'it is not a JSON object'
+  throw new Error(`${where} has a damaged state: ${fault}.`)
+}
+
+/** What a server has said under its `VOLUME_KEY`. It throws like `readState`. */
+export function readFound(text: string, where: string): Found | null {
+  if (text === 'null') return null
+  const gist = parsed(text, found)
+  return gist !== null && !isState(gist) ? gist : readState(text, where)
+}
+
+export function isState(told: Found): told is State {
+  return 'stage' in told
 }
 
 /** The one that the pods have in their files. */
-export function certificateOf(state: State): Certificate | null {
-  return state.certificate ?? state.standIn ?? null
+export function certificateOf({ certificate, standIn }: State): Certificate | null {
+  return certificate ?? standIn ?? null
 }
 
 /** Why the values cannot be those of this release, or null. */
-export function changeOfFixed(state: Pick<State, 'fixed'>, wanted: Fixed): string | null {
-  const name = Object.keys(wanted).find(each => each in state.fixed && state.fixed[each] !== wanted[each])
+export function changeOfFixed({ fixed }: Pick<State, 'fixed'>, wanted: Fixed): string | null {
+  const name = Object.keys(wanted).find(each => each in fixed && fixed[each] !== wanted[each])
   if (name === undefined) return null
-  return `${name}: a running release cannot change this. Set it to ${JSON.stringify(state.fixed[name])} again`
-}
-
-/** @param directive returns '' for one that is not set */
-export function foundIn(directive: (name: string) => string): Found {
-  const shares = directive('shared-config') === 'yes'
-  const password = directive('masterauth')
-  const isPrepared = password !== '' && directive('masteruser') === ''
-  return {
-    modes: {
-      quorumWrites: directive('quorum-writes') || 'no',
-      sharedConfig: !shares ? 'no' : isPrepared ? 'prepare' : 'yes',
-    },
-    maxmemory: Number(parseMemory(directive('maxmemory'))),
-    password,
-    controlToken: directive('control-token'),
-    busSecret: directive('cluster-secret'),
-    hasTls: Number(directive('tls-port')) > 0,
-    certificate: null,
-  }
+  return `${name}: a running release cannot change this. Set it to ${JSON.stringify(fixed[name])} again`
 }

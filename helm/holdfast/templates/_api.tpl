@@ -1,20 +1,23 @@
+{{- /* The kinds of pods that the release has, as JSON. */ -}}
+{{- define "holdfast.components" -}}
+{{- list "server" "manager" (ternary "" "sentinel" .Values.cluster.enabled) (and (include "holdfast.hasProxy" .) "proxy") | compact | toJson -}}
+{{- end -}}
+
 {{- /*
 The account of a component; takes the root and the component. Each has its own, so that no pod has the rights of
-another. With an account or Roles of the user's, all have that one; without a manager, only the pods that change
-something get it.
+another. With an account of the user's, all have that one.
 */ -}}
 {{- define "holdfast.account" -}}
-{{- $values := .root.Values -}}
-{{- if and $values.rbac.create $values.serviceAccount.create (ne .component "server") -}}
+{{- if and .root.Values.serviceAccount.create (ne .component "server") -}}
 {{ include "holdfast.fullname" .root }}-{{ .component }}
-{{- else if or $values.rbac.create (has .component (list "server" "manager")) -}}
+{{- else -}}
 {{ include "holdfast.serviceAccount" .root }}
 {{- end -}}
 {{- end -}}
 
 {{- /* Not empty if the pods of a component get a token; takes the same. The hook of an upgrade runs before its Role exists. */ -}}
 {{- define "holdfast.hasToken" -}}
-{{- if or (and .root.Values.rbac.create (ne .component "primary-last")) (eq .component (ternary "manager" "server" .root.Values.cluster.enabled)) }}true{{ end -}}
+{{- if ne .component "primary-last" }}true{{ end -}}
 {{- end -}}
 
 {{- define "holdfast.primaryDomain" -}}

@@ -1,11 +1,7 @@
 {{- /*
 The manager decides what `auto` means, and keeps that in the state (cli/kubernetes/state). So no pod template depends
 on a look into the cluster. Helm looks there only to refuse, to write its notes, and to keep what it has rendered before.
-With Roles of the user's the pods may be unable to read or fill a Secret, so there is no state, and the chart decides.
 */ -}}
-{{- define "holdfast.isManaged" -}}
-{{- if .Values.rbac.create }}true{{ end -}}
-{{- end -}}
 
 {{- /* "true" for helm install and upgrade, which can look into the cluster. A list has items even if it is empty. */ -}}
 {{- define "holdfast.seesCluster" -}}
@@ -48,45 +44,31 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- /* The modes and the maxmemory that the release has, as JSON; empty if it is new, or if that cannot be seen. */ -}}
 {{- define "holdfast.has" -}}
 {{- $state := include "holdfast.state" . | fromJson -}}
-{{- $config := include "holdfast.installedConfig" . -}}
-{{- $has := dict -}}
-{{- if $state -}}
-{{- if ne $state.stage "new" }}{{ $has = set $state.modes "maxmemory" $state.maxmemory }}{{ end -}}
-{{- else if and $config (not (contains "# The manager decides" $config)) -}}
-{{- $service := lookup "v1" "Service" (include "holdfast.namespaceName" .) (printf "%s-proxy" (include "holdfast.fullname" .)) | default dict -}}
-{{- $_ := set $has "proxy" (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy") -}}
-{{- $_ = regexFind "(?m)^quorum-writes \\w+" $config | trimPrefix "quorum-writes " | default "no" | set $has "quorumWrites" -}}
-{{- $_ = regexFind "(?m)^maxmemory \\w+" $config | trimPrefix "maxmemory " | lower | include "holdfast.bytes" | set $has "maxmemory" -}}
-{{- $_ = contains "\nshared-config yes" $config | ternary (contains "\nuser holdfast-node " $config | ternary "prepare" "yes") "no" | set $has "sharedConfig" -}}
-{{- else if not (include "holdfast.isManaged" .) -}}
-{{- with include "holdfast.liveData" (dict "root" . "kind" "ConfigMap" "name" (printf "%s-modes" (include "holdfast.serverConfigMap" .))) | fromJson -}}
-{{- $has = dict "quorumWrites" (.quorumWrites | default "no") "proxy" (eq .proxy "true") "sharedConfig" "yes" -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $has -}}
+{{- if and $state (ne $state.stage "new") }}{{ set $state.modes "maxmemory" $state.maxmemory | toJson }}{{ else }}{}{{ end -}}
 {{- end -}}
 
-{{- /* "true" if what a new release gets may stand for `auto`: the manager will correct it, or helm sees no release. */ -}}
+{{- /* "true" if what a new release gets stands for `auto`. If the release is not new, the manager corrects that. */ -}}
 {{- define "holdfast.mayBeNew" -}}
-{{- if not (include "holdfast.has" . | fromJson) }}{{ or (include "holdfast.isManaged" .) (include "holdfast.seesCluster" .) }}{{ end -}}
+{{- if not (include "holdfast.has" . | fromJson) }}true{{ end -}}
 {{- end -}}
 
-{{- /* server.sharedConfig as yes, prepare or no. Without a manager, the user has to take the step between yes and no. */ -}}
+{{- /* server.sharedConfig as yes or no; empty for `auto`. */ -}}
 {{- define "holdfast.sharedConfig" -}}
-{{- $wish := .Values.server.sharedConfig -}}
-{{- if kindIs "bool" $wish }}{{ $wish = ternary "yes" "no" $wish }}{{ end -}}
-{{- $has := (include "holdfast.has" . | fromJson).sharedConfig -}}
-{{- if eq $wish "auto" -}}
-{{- $wish = $has | default (include "holdfast.mayBeNew" . | empty | ternary "no" "yes") -}}
-{{- else if and .Values.auth.enabled (not (include "holdfast.isManaged" .)) (has (list $has $wish) (list (list "no" "yes") (list "yes" "no"))) -}}
-{{- include "holdfast.refuse" (printf "server.sharedConfig: between %s and %s, restarted pods and the others could not log in to each other. Upgrade to prepare first, and wait until all pods are replaced" $has $wish) -}}
-{{- end -}}
-{{- $wish -}}
+{{- get (dict "true" "yes" "yes" "yes" "false" "no" "no" "no") (toString .Values.server.sharedConfig) -}}
 {{- end -}}
 
-{{- /* "true" when the pods of a release without a manager log in to servers as holdfast-node. */ -}}
-{{- define "holdfast.usesNodeUser" -}}
-{{- if and .Values.auth.enabled (not (include "holdfast.isManaged" .)) (eq (include "holdfast.sharedConfig" .) "yes") }}true{{ end -}}
+{{- /* Refuses a release whose state this chart cannot go on with (cli/kubernetes/state/state.ts). */ -}}
+{{- define "holdfast.guardState" -}}
+{{- $state := include "holdfast.state" . | fromJson -}}
+{{- $name := include "holdfast.stateSecret" . -}}
+{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) -}}
+{{- if gt (int $state.format) 1 -}}
+{{- include "holdfast.refuse" (printf "The Secret %s has a state of format %d, and this chart reads only format 1. Use the later release that has written it" $name (int $state.format)) -}}
+{{- else if and $state (not (and (kindIs "map" $state.modes) (kindIs "map" $state.fixed) (kindIs "map" $state.needs))) -}}
+{{- include "holdfast.refuse" (printf "The Secret %s has a damaged state. docs/runbook.md tells how to get it back" $name) -}}
+{{- else if and $running (not (toJson $running.spec | contains "\"HOLDFAST_STATE\"")) -}}
+{{- include "holdfast.refuse" "This release runs without a manager. Upgrade it to 0.7.0 with rbac.create=true first, or uninstall it and install this chart over its volumes" -}}
+{{- end -}}
 {{- end -}}
 
 {{- /* The values that a running release cannot change, as JSON. Where helm does not refuse, the pods wait. */ -}}
@@ -105,6 +87,9 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- if and (eq (get $state "stage") "serving") (hasKey $state.fixed $name) (ne (get $state.fixed $name | toJson) (toJson $value)) -}}
 {{- include "holdfast.refuse" (printf "%s: a running release cannot change this. Set it to %s again" $name (get $state.fixed $name | toJson)) -}}
 {{- end -}}
+{{- end -}}
+{{- if and (eq (get $state "stage") "serving") (not (has (include "holdfast.sharedConfig" .) (list "" $state.sharing))) -}}
+{{- include "holdfast.refuse" "server.sharedConfig: a running release cannot change this. Set it to auto" -}}
 {{- end -}}
 {{- end -}}
 
@@ -133,12 +118,9 @@ With Roles of the user's the pods may be unable to read or fill a Secret, so the
 {{- range $name, $is := $isOpen }}{{ if $is }}{{ $name }} {{ end }}{{ end -}}
 {{- end -}}
 
-{{- /* A digest of the servers' configuration. With a manager, values stand for the lines that a lookup may change. */ -}}
+{{- /* A digest of the servers' configuration. Values stand for the lines that a lookup may change. */ -}}
 {{- define "holdfast.serverChecksum" -}}
 {{- $config := index (include (print .Template.BasePath "/server-config.yaml") . | fromYaml).data "server.conf" -}}
-{{- if include "holdfast.isManaged" . -}}
-{{- $config = regexReplaceAll "(?m)^(#|quorum-|shared-config|masteruser|user |maxmemory |backup-buffer-size|save |cluster-require-).*\n" $config "" -}}
-{{- $config = list $config .Values.server.config .Values.server.quorumWrites (include "holdfast.memory" .) (and .Values.cluster.enabled .Values.proxy.enabled) | toJson -}}
-{{- end -}}
-{{- sha256sum $config -}}
+{{- $config = regexReplaceAll "(?m)^(#|save ).*\n" $config "" -}}
+{{- list $config .Values.server.config .Values.server.quorumWrites (include "holdfast.memory" .) (and .Values.cluster.enabled .Values.proxy.enabled) | toJson | sha256sum -}}
 {{- end -}}

@@ -107,7 +107,7 @@ env:
   {{- end }}
 {{- end -}}
 
-{{- /* As YAML. In a pod with a manager, the state replaces those of the logins and of TLS. */ -}}
+{{- /* As YAML. The state replaces those of the logins and of TLS. */ -}}
 {{- define "holdfast.variables" -}}
 {{- $component := .component -}}
 {{- with .root -}}
@@ -131,9 +131,6 @@ CONTROL_TOKEN_FILE: /etc/holdfast/auth/control-token
 {{- if .Values.tls.enabled }}
 TLS_FOLDER: /etc/holdfast/tls
 {{- end }}
-{{- if include "holdfast.usesNodeUser" . }}
-SERVER_USER: holdfast-node
-{{- end }}
 {{- if has $component (list "server" "sentinel") }}
 BIND: {{ quote .Values.listen }}
 DATA: /data
@@ -142,14 +139,12 @@ CONFIG: /etc/holdfast/config/{{ $component }}.conf
 USERS_FILE: /etc/holdfast/users/{{ $component }}.acl
 {{- end }}
 {{- end }}
-{{- if include "holdfast.isManaged" . }}
 {{- $own := dict "fixed" (include "holdfast.fixed" . | fromJson) "hasControlTls" .Values.tls.enabled }}
 {{- if eq $component "server" }}{{ $_ := set $own "memory" (include "holdfast.memory" . | fromJson) }}{{ $_ = include "holdfast.openDirectives" . | splitList " " | compact | set $own "open" }}{{ end }}
 STATE: {{ include "holdfast.stateSecret" . }}
 STATE_FILE: /etc/holdfast/state/state
 RUN: /dev/shm/holdfast
 VALUES: {{ toJson $own | quote }}
-{{- end }}
 {{- end -}}
 {{- end -}}
 
@@ -171,9 +166,7 @@ bus: {secretName: {{ include "holdfast.busSecret" . | quote }}, items: [{key: se
 {{- if and .Values.auth.usersSecret (has $component (list "server" "sentinel")) }}
 users: {secretName: {{ quote .Values.auth.usersSecret }}, optional: false}
 {{- end }}
-{{- if include "holdfast.isManaged" . }}
 state: {secretName: {{ include "holdfast.stateSecret" . }}, items: [{key: state, path: state}]}
-{{- end }}
 {{- end -}}
 {{- end -}}
 
@@ -190,12 +183,11 @@ state: {secretName: {{ include "holdfast.stateSecret" . }}, items: [{key: state,
 {{- end }}
 {{- end -}}
 
-{{- /* A pod with a manager starts before its Secrets are filled, and so does the hook of an upgrade. */ -}}
+{{- /* A pod starts before the manager has filled its Secrets. */ -}}
 {{- define "holdfast.volumes" -}}
-{{- $isOptional := or .root.Values.rbac.create (eq .component "primary-last") -}}
 {{- range $directory, $secret := include "holdfast.podSecrets" . | fromYaml }}
 - name: {{ include "holdfast.volumeName" $directory }}
-  secret: {{ mergeOverwrite (dict "defaultMode" 288 "optional" $isOptional) $secret | toJson }}
+  secret: {{ mergeOverwrite (dict "defaultMode" 288 "optional" true) $secret | toJson }}
 {{- end }}
 {{- if include "holdfast.hasToken" . }}
 - name: token
@@ -220,16 +212,8 @@ state: {secretName: {{ include "holdfast.stateSecret" . }}, items: [{key: state,
 {{- end }}
 {{- end -}}
 
-{{- /* What a task expects of the release; takes the root. The state replaces the modes. */ -}}
+{{- /* What a task expects of the release, beside the modes of the state; takes the root. */ -}}
 {{- define "holdfast.expectedEnvironment" -}}
-- name: HOLDFAST_QUORUM_WRITES
-  value: {{ include "holdfast.quorumWrites" . | quote }}
-- name: HOLDFAST_SHARED_CONFIG
-  value: {{ include "holdfast.sharedConfig" . | quote }}
-{{- if include "holdfast.hasProxy" . }}
-- name: HOLDFAST_PROXY_SERVICE
-  value: {{ include "holdfast.address" . }}
-{{- end }}
 {{- if .Values.cluster.enabled }}
 - name: HOLDFAST_SHARDS
   value: {{ int .Values.cluster.shards | quote }}

@@ -49,8 +49,6 @@ server.config.rename-command: the proxy needs {{ trimAll "\" " $renamed }} under
 extraObjects: they have a proxy of their own, whose names the chart's might take
 {{- else if and $service (ne (dig "metadata" "labels" "app.kubernetes.io/component" "" $service) "proxy") -}}
 another Service has the name {{ include "holdfast.fullname" . }}-proxy
-{{- else if and .Values.tls.enabled .Values.tls.existingSecret (not (include "holdfast.isManaged" .)) -}}
-tls.existingSecret: its certificate is not known to cover {{ include "holdfast.proxyHost" . }}; if it does, set proxy.enabled=true
 {{- end -}}
 {{- end -}}
 

@@ -23,28 +23,11 @@ username: default
 passwordSecret: {{ include "holdfast.authSecret" . | quote }}
 passwordSecretKey: {{ .Values.auth.secretKey | quote }}
 {{- end }}
-{{- /* The manager adds these keys (cli/kubernetes/manager/binding.ts). */}}
-{{- if not (include "holdfast.isManaged" .) }}
-{{- $address := include "holdfast.address" . }}
-{{- $password := get (include "holdfast.authData" . | fromJson) .Values.auth.secretKey | b64dec }}
-{{- $start := print (ternary "rediss://" "redis://" .Values.tls.enabled) (empty $password | ternary "" (printf "default:%s@" (urlquery $password | replace "+" "%20"))) }}
-host: {{ splitList ":" $address | first }}
-port: {{ splitList ":" $address | last | quote }}
-password: {{ quote $password }}
-tls: "{{ if .Values.tls.enabled }}true{{ end }}"
-caData: {{ get (include "holdfast.tlsData" . | fromJson) "ca.crt" | b64dec | quote }}
-{{- if or $password (not .Values.auth.enabled) }}
-uri: {{ print $start $address | quote }}
-clusterUri: {{ .Values.cluster.enabled | ternary (print $start $entry) "" | quote }}
-{{- end }}
-{{- end }}
 {{- end }}
 {{- if .Values.binding.enabled }}
 {{- $name := printf "%s-binding" (include "holdfast.fullname" .) }}
-{{- $data := dict }}
-{{- if include "holdfast.isManaged" . }}
-{{- $data = pick (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) "host" "port" "uri" "clusterUri" "password" "tls" "caData" }}
-{{- end }}
+{{- /* The manager adds these keys (cli/kubernetes/manager/binding.ts). */}}
+{{- $data := pick (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) "host" "port" "uri" "clusterUri" "password" "tls" "caData" }}
 {{- range $key, $value := include "holdfast.binding" . | fromYaml }}{{ with $value }}{{ $_ := b64enc . | set $data $key }}{{ end }}{{ end }}
 apiVersion: v1
 kind: Secret

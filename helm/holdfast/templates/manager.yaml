@@ -1,4 +1,3 @@
-{{- if or (include "holdfast.isManaged" .) .Values.cluster.enabled }}
 {{- $part := dict "root" . "component" "manager" }}
 # Carries out changes, and in a cluster forms and reshards it. Serving and failovers do not depend on it.
 apiVersion: apps/v1
@@ -61,4 +60,3 @@ spec:
             {{- include "holdfast.mounts" $part | nindent 12 }}
       volumes:
         {{- include "holdfast.volumes" $part | nindent 8 }}
-{{- end }}

@@ -3,7 +3,7 @@
 {{- $values := .Values -}}
 {{- $given := dict -}}
 {{- if or $values.cache (ne (toString $values.server.quorumWrites) "auto") }}{{ $_ := include "holdfast.quorumWrites" . | default "no" | set $given "quorumWrites" }}{{ end -}}
-{{- if ne (toString $values.server.sharedConfig) "auto" }}{{ $_ := include "holdfast.sharedConfig" . | set $given "sharedConfig" }}{{ end -}}
+{{- with include "holdfast.sharedConfig" . }}{{ $_ := set $given "sharedConfig" . }}{{ end -}}
 {{- if kindIs "bool" $values.proxy.enabled }}{{ $_ := set $given "proxy" $values.proxy.enabled }}{{ end -}}
 {{- $evicted := ternary (list "sentinel" "proxy") (list "server" "sentinel" "proxy") (or (eq $values.server.updateStrategy "OnDelete") (eq (int $values.server.replicas) 1)) -}}
 {{- $spreads := dict "node" list "zone" list -}}
@@ -52,12 +52,8 @@ metadata:
   name: {{ include "holdfast.roster" . }}
   {{- include "holdfast.metadata" (dict "root" .) }}
 {{- $active := include "holdfast.standbyOf" . }}
-{{- if or (include "holdfast.isManaged" .) (not .Values.cluster.enabled) }}
 data:
-{{- end }}
-  {{- if include "holdfast.isManaged" . }}
   wish: {{ include "holdfast.wish" . | fromYaml | toJson | quote }}
-  {{- end }}
   {{- if not .Values.cluster.enabled }}
   {{- with $active }}
   standby-of: {{ quote . }}

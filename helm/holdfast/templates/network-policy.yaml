@@ -10,14 +10,7 @@
 {{- end }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $isCluster := .Values.cluster.enabled }}
-{{- $components := list "server" (ternary "manager" "sentinel" $isCluster) }}
-{{- if include "holdfast.isManaged" . }}
-{{- $components = append $components "manager" | uniq }}
-{{- end }}
-{{- if include "holdfast.hasProxy" . }}
-{{- $components = append $components "proxy" }}
-{{- end }}
-{{- range $component := $components }}
+{{- range $component := include "holdfast.components" . | fromJsonArray }}
 {{- $part := get $.Values $component }}
 {{- $hasBus := and $isCluster (eq $component "server") }}
 {{- if $hasBus }}
@@ -138,14 +131,12 @@ spec:
         - protocol: TCP
           port: {{ $port }}
         {{- end }}
-    {{- if include "holdfast.hasToken" (dict "root" $ "component" $component) }}
     # The Kubernetes API, whose address is not known here.
     - ports:
         {{- range $.Values.networkPolicy.apiPorts }}
         - protocol: TCP
           port: {{ . }}
         {{- end }}
-    {{- end }}
     {{- if and (eq $component "server") (hasPrefix "s3://" $.Values.backup.to) }}
     # The store of the backups.
     - ports:

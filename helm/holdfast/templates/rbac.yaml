@@ -44,8 +44,8 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 {{- with list .Values.auth.existingSecret .Values.tls.existingSecret .Values.cluster.existingSecret .Values.auth.usersSecret .Values.events.webhookSecret | compact }}
 - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: {{ toJson . }}}
 {{- end }}
-# The wish, and the note that an earlier chart has left with its volumes.
-- {apiGroups: [""], resources: [configmaps], verbs: [get, list], resourceNames: [{{ include "holdfast.roster" . }}, {{ include "holdfast.serverConfigMap" . }}-modes]}
+# The wish.
+- {apiGroups: [""], resources: [configmaps], verbs: [get, list], resourceNames: [{{ include "holdfast.roster" . }}]}
 - {apiGroups: [""], resources: [pods], verbs: [list]}
 - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
 - {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch], resourceNames: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | toJson }}}
@@ -62,22 +62,10 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 {{- end }}
 {{- end -}}
 
-{{- $components := list "server" "manager" }}
-{{- if not .Values.cluster.enabled }}{{ $components = append $components "sentinel" }}{{ end }}
-{{- if include "holdfast.hasProxy" . }}{{ $components = append $components "proxy" }}{{ end }}
 {{- /* The accounts of each Role. */}}
 {{- $roles := dict "endpoints" list }}
-{{- range $components }}
+{{- range include "holdfast.components" . | fromJsonArray }}
 {{- $account := include "holdfast.account" (dict "root" $ "component" .) }}
-{{- if and $.Values.serviceAccount.create (or (eq . "server") $.Values.rbac.create) }}
----
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ quote $account }}
-  {{- include "holdfast.metadata" (dict "root" $ "own" (eq . "server" | ternary $.Values.serviceAccount.annotations dict)) }}
-automountServiceAccountToken: false
-{{- end }}
 {{- $_ := append $roles.endpoints $account | uniq | set $roles "endpoints" }}
 {{- if ne . "sentinel" }}{{ $_ := set $roles . (list $account) }}{{ end }}
 {{- end }}

@@ -6,7 +6,7 @@
 {{- /* An upgrade that adds the servers, or corrects their installation or this hook, must not leave them empty. */}}
 {{- $last := lookup "v1" "Pod" (include "holdfast.namespaceName" .) (printf "%s-restore" (include "holdfast.fullname" .)) | default dict }}
 {{- $hasFailed := has (dig "status" "phase" "" $last) (list "Pending" "Failed") }}
-{{- /* The release of an earlier chart may have been filled by hand since. */}}
+{{- /* A release whose hook lacks the annotation may have been filled by hand since. */}}
 {{- $isDue := or (and (include "holdfast.seesCluster" .) (include "holdfast.mayBeNew" .)) (and $hasFailed (dig "metadata" "annotations" "holdfast.io/retry" "" $last)) }}
 # Fills a new release from a backup.
 apiVersion: v1

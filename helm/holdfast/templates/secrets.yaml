@@ -4,7 +4,7 @@ that the new manifest lacks, so a Secret that helm has once rendered with them k
 */ -}}
 {{- define "holdfast.generated" -}}
 {{- $live := lookup "v1" "Secret" (include "holdfast.namespaceName" .root) .name | default dict -}}
-{{- if and (include "holdfast.isManaged" .root) (include "holdfast.state" .root | fromJson) (not (dig "metadata" "annotations" "holdfast.io/rendered" "" $live)) -}}
+{{- if and (include "holdfast.state" .root | fromJson) (not (dig "metadata" "annotations" "holdfast.io/rendered" "" $live)) -}}
 {}
 {{- else -}}
 {{- include "holdfast.liveData" (dict "root" .root "kind" "Secret" "name" .name) -}}
@@ -16,26 +16,9 @@ that the new manifest lacks, so a Secret that helm has once rendered with them k
 {{- include "holdfast.generated" . | fromJson | empty | ternary dict (dict "holdfast.io/rendered" "true") | toJson -}}
 {{- end -}}
 
-{{- /*
-A text of the Secret `name` under `key`, base64: the `given` one, else the generated one. Without a manager, helm makes
-it once, and a rendering that does not see the cluster derives it from the password, with `purpose`. Else it is empty.
-*/ -}}
+{{- /* A text of the Secret `name` under `key`, base64: the `given` one, else the generated one, else nothing. */ -}}
 {{- define "holdfast.secret64" -}}
-{{- $root := .root -}}
-{{- $text := get (include "holdfast.generated" . | fromJson) .key -}}
-{{- if include "holdfast.isManaged" $root -}}
-{{- $text = b64enc .given | default $text -}}
-{{- else if and $text .given (ne $text (b64enc .given)) (ne .purpose "bus") -}}
-{{- include "holdfast.refuse" (printf "%s: the Secret %s has another one, which pods and applications use. docs/kubernetes.md tells how to change it with Roles of your own" .value .name) -}}
-{{- else if or .given $text -}}
-{{- $text = b64enc .given | default $text -}}
-{{- else if include "holdfast.seesCluster" $root -}}
-{{- $text = randAlphaNum 32 | b64enc -}}
-{{- $_ := set (get $root.Values.rbac (print "Secret/" .name)) .key $text -}}
-{{- else if and .purpose $root.Values.auth.enabled $root.Values.auth.password -}}
-{{- $text = printf "%s %s" .purpose (b64enc $root.Values.auth.password) | sha256sum | trunc 32 | b64enc -}}
-{{- end -}}
-{{- $text -}}
+{{- b64enc .given | default (get (include "holdfast.generated" . | fromJson) .key) -}}
 {{- end -}}
 
 {{- /* The data of a Secret of the user's as JSON, if it can be read; takes the root, the value, the name and its keys. */ -}}
@@ -58,12 +41,11 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- else if $auth.existingSecret -}}
 {{- include "holdfast.usersData" (merge (dict "value" "auth.existingSecret" "keys" (list $auth.secretKey $token)) $own) -}}
 {{- else -}}
-{{- $data := dict $token (include "holdfast.secret64" (merge (dict "key" $token "given" $auth.controlToken "value" "auth.controlToken" "purpose" "control") $own)) -}}
-{{- include "holdfast.secret64" (merge (dict "key" $auth.secretKey "given" $auth.password "value" "auth.password" "purpose" "") $own) | set $data $auth.secretKey | toJson -}}
+{{- $data := dict $token (include "holdfast.secret64" (merge (dict "key" $token "given" $auth.controlToken) $own)) -}}
+{{- include "holdfast.secret64" (merge (dict "key" $auth.secretKey "given" $auth.password) $own) | set $data $auth.secretKey | toJson -}}
 {{- end -}}
 {{- end -}}
 
-{{- /* Without a manager, helm makes a CA and a certificate once. */ -}}
 {{- define "holdfast.tlsData" -}}
 {{- $name := include "holdfast.tlsSecret" . -}}
 {{- if not .Values.tls.enabled -}}
@@ -71,11 +53,6 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- else if .Values.tls.existingSecret -}}
 {{- include "holdfast.usersData" (dict "root" . "value" "tls.existingSecret" "name" $name "keys" (list "tls.crt" "tls.key" "ca.crt")) -}}
 {{- else -}}
-{{- if not (or (include "holdfast.isManaged" .) (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) (include "holdfast.seesCluster" . | empty)) -}}
-{{- $ca := genCA (printf "%s of %s" (include "holdfast.fullname" .) (include "holdfast.namespaceName" .)) 3650 -}}
-{{- $own := genSignedCert (include "holdfast.fullname" .) (prepend .Values.tls.extraAddresses "127.0.0.1") (include "holdfast.tlsNames" . | fromJsonArray) 3650 $ca -}}
-{{- $_ := dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $own.Cert) "tls.key" (b64enc $own.Key) | set .Values.rbac (print "Secret/" $name) -}}
-{{- end -}}
 {{- include "holdfast.generated" (dict "root" . "name" $name) -}}
 {{- end -}}
 {{- end -}}
@@ -87,7 +64,7 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- if and .Values.auth.enabled (not .Values.auth.existingSecret) }}{{ $_ := set $secrets (include "holdfast.authSecret" .) $auth }}{{ end -}}
 {{- if and .Values.tls.enabled (not .Values.tls.existingSecret) }}{{ $_ := set $secrets (include "holdfast.tlsSecret" .) $tls }}{{ end -}}
 {{- if .Values.cluster.enabled -}}
-{{- $bus := dict "root" . "name" (include "holdfast.busSecret" .) "key" "secret" "keys" (list "secret") "given" .Values.cluster.secret "value" "cluster.existingSecret" "purpose" "bus" -}}
+{{- $bus := dict "root" . "name" (include "holdfast.busSecret" .) "key" "secret" "keys" (list "secret") "given" .Values.cluster.secret "value" "cluster.existingSecret" -}}
 {{- if .Values.cluster.existingSecret }}{{ $_ := include "holdfast.usersData" $bus }}{{ else }}{{ $_ := dict "secret" (include "holdfast.secret64" $bus) | set $secrets $bus.name }}{{ end -}}
 {{- end -}}
 {{- /* Those that are no longer used stay in the manifest, or helm could not roll back to them. */ -}}
@@ -98,8 +75,6 @@ it once, and a rendering that does not see the cluster derives it from the passw
 {{- end -}}
 {{- range $name, $data := $secrets }}
 {{- range $key, $text := $data }}{{ if not $text }}{{ $_ := unset $data $key }}{{ end }}{{ end }}
-{{- /* Without a manager and without a look into the cluster, the user makes it, and the pods wait for that. */}}
-{{- if or (include "holdfast.isManaged" $) (and $data (or (ne $name (include "holdfast.authSecret" $)) (hasKey $data $.Values.auth.secretKey))) }}
 ---
 # It is kept like the volumes, because a password or a CA made anew would lock out whoever has the old one.
 apiVersion: v1
@@ -117,8 +92,6 @@ data:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
-{{- end }}
-{{- if include "holdfast.isManaged" . }}
 ---
 # What is in force. The manager fills it, and the servers put it back if it is wiped.
 apiVersion: v1
@@ -126,4 +99,3 @@ kind: Secret
 metadata:
   name: {{ include "holdfast.stateSecret" . }}
   {{- include "holdfast.metadata" (dict "root" .) }}
-{{- end }}

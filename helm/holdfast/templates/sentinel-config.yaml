@@ -20,9 +20,6 @@ data:
     sentinel resolve-hostnames yes
     sentinel announce-hostnames yes
     sentinel monitor {{ $name }} {{ include "holdfast.fullname" . }}-0.{{ include "holdfast.dataDomain" . }} {{ .Values.server.port }} {{ include "holdfast.quorum" . }}
-    {{- if include "holdfast.usesNodeUser" . }}
-    sentinel auth-user {{ $name }} holdfast-node
-    {{- end }}
     sentinel down-after-milliseconds {{ $name }} {{ int .Values.sentinel.downAfterMilliseconds }}
     sentinel failover-timeout {{ $name }} {{ int .Values.sentinel.failoverTimeoutMilliseconds }}
     sentinel parallel-syncs {{ $name }} {{ .Values.sentinel.parallelSyncs }}

@@ -5,12 +5,10 @@
 {{- include "holdfast.refuse" (printf "server.config.%s: set server.%s instead" $name .) }}
 {{- end }}
 {{- end }}
-{{- /* With a manager, the pods replace what depends on `auto`. A container of an earlier image reads it as it is. */}}
-{{- $has := include "holdfast.has" . | fromJson }}
-{{- $isKnown := or $has (not (include "holdfast.isManaged" .)) }}
-{{- $maxmemory := and (include "holdfast.keptResources" . | fromJson) (int64 $has.maxmemory) | default (include "holdfast.maxmemory" .) }}
+{{- /* The pods add the directives that the state decides (cli/kubernetes/state/directives.ts). */}}
+{{- $maxmemory := include "holdfast.maxmemory" . }}
 {{- /* A running release keeps its save points. Only helm install and upgrade can see that it has some. */}}
-{{- $running := and $has (include "holdfast.installedConfig" .) | default "" }}
+{{- $running := and (include "holdfast.has" . | fromJson) (include "holdfast.installedConfig" .) | default "" }}
 {{- $unsaved := contains "\nappendonly yes\nsave \"\"\n" $running }}
 {{- $persistence := .Values.server.persistence }}
 {{- if and $unsaved $persistence.enabled (not $persistence.appendonly) }}
@@ -26,7 +24,7 @@ data:
     {{- include "holdfast.ports" (dict "root" . "part" "server" "port" .Values.server.port "control" .Values.server.controlPort) | nindent 4 }}
     {{- if .Values.cluster.enabled }}
     {{- include "holdfast.nodeDirectives" . | nindent 4 }}
-    {{- if and (include "holdfast.hasProxy" .) (or $isKnown (kindIs "bool" .Values.proxy.enabled)) (not (hasKey .Values.server.config "cluster-require-full-coverage")) }}
+    {{- if and (eq (toString .Values.proxy.enabled) "true") (not (hasKey .Values.server.config "cluster-require-full-coverage")) }}
     cluster-require-full-coverage no
     {{- end }}
     {{- else }}
@@ -53,24 +51,10 @@ data:
     {{- end }}
     appendfsync {{ .Values.server.persistence.appendfsync }}
     {{- end }}
-    {{- if not $isKnown }}
-    # The manager decides what `auto` means.
-    {{- end }}
-    {{- with and (or $isKnown (ne (toString .Values.server.quorumWrites) "auto")) (include "holdfast.quorumWrites" .) }}
+    {{- with and (ne (toString .Values.server.quorumWrites) "auto") (include "holdfast.quorumWrites" .) }}
     quorum-writes {{ . }}
     {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}
     quorum-min-servers 3
-    {{- end }}
-    {{- $sharing := include "holdfast.sharedConfig" . }}
-    {{- if and (or $isKnown (ne (toString .Values.server.sharedConfig) "auto")) (ne $sharing "no") }}
-    shared-config yes
-    shared-config-same-files yes
-    {{- if and .Values.auth.enabled (eq $sharing "yes") }}
-    masteruser holdfast-node
-    {{- else if .Values.auth.enabled }}
-    {{- /* The pod adds the Secret's password (cli/kubernetes/render.ts). */}}
-    user holdfast-node on ~* &* +@all
-    {{- end }}
     {{- end }}
     {{- if .Values.backup.to }}
     {{- include "holdfast.backupDirectives" . | trim | nindent 4 }}

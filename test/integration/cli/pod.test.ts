@@ -94,10 +94,6 @@ describe('with sentinels', () => {
     expect(await exec(line)).toMatchObject(refusal(way))
   })
 
-  test('without a manager, a new password does not begin in the Secret', async () => {
-    expect(await exec('rotate-password', { HOLDFAST_STATE: '' })).toMatchObject(refusal('main.js password'))
-  })
-
   test('a tool that would exceed the memory of its pod ends, and a small one does not', async () => {
     const limit = { HOLDFAST_MEMORY_LIMIT: String(2 ** 27) }
     const ballast = join(directory, 'ballast.cjs')

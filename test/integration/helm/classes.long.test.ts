@@ -69,7 +69,7 @@ describe.each([...Map.groupBy(CHANGES, ({ from }) => from)])('in a release with 
     const before = await running()
     expect(templatesOf(after)).not.toEqual(templatesOf(before))
     expect(immutableOf(after)).toEqual(immutableOf(before))
-    if (name !== 'rbac.create') expect(wishIn(after)!.fixed).toEqual(wishIn(before)!.fixed)
+    expect(wishIn(after)!.fixed).toEqual(wishIn(before)!.fixed)
   })
 
   test.each(ofClass('a job'))('%s is a job', async (name, sample) => {

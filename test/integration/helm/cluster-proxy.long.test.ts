@@ -8,7 +8,7 @@ import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { endTogether } from '../../support/end-together.ts'
 import { freePorts } from '../../support/free-port.ts'
 import { find, knownSecrets } from '../../support/kubernetes/manifest.ts'
-import { PASSWORD, Pods } from '../../support/kubernetes/pods.ts'
+import { PASSWORD, Pods, SHARING } from '../../support/kubernetes/pods.ts'
 import { node, program } from '../../support/programs.ts'
 import { ApiServer } from './api-server.ts'
 
@@ -29,11 +29,9 @@ test('with TLS and a password it serves all shards, and the others while one is 
     ...knownSecrets,
     listen: '127.0.0.1',
     cluster: { enabled: true, shards: 3 },
-    server: { replicas: 1, sharedConfig: 'yes', config: { 'warm-up': 'no' } },
+    server: { replicas: 1, config: { 'warm-up': 'no' } },
     proxy: { enabled: true, port: pods.portOf(PROXY), controlPort: pods.portOf(PROXY) + 1 },
     tls: { enabled: true, clientCertificates: true },
-    // Without accounts, the pods do not ask the Kubernetes API.
-    'rbac.create': false,
   })
   files.make('tls', 'ca', { more: ['-addext', 'subjectAltName=IP:127.0.0.1'] })
   for (const name of ['password', 'control-token']) files.write(name, PASSWORD)
@@ -48,8 +46,9 @@ test('with TLS and a password it serves all shards, and the others while one is 
       .replace(/holdfast-proxy\.[\w.-]+:6379/, pods.addresses([PROXY])[0]!)
   const launch = (pod: number, { command, args = [], env }, more = {}) => {
     const given = env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, local(value)]]))
-    const unset = { HOLDFAST_SERVER_USER: undefined, HOLDFAST_PASSWORD_FILE: undefined }
-    pods.env = { ...unset, ...Object.fromEntries(given), ...more }
+    // The pods run without the Kubernetes API, and so without a state.
+    const unset = { HOLDFAST_STATE: undefined, HOLDFAST_RUN: undefined, HOLDFAST_SERVICES: undefined }
+    pods.env = { ...Object.fromEntries(given), ...unset, ...more }
     children[pod] = pods.launch(pod, command.at(-1), ...args.map(local))
     return children[pod]
   }
@@ -62,7 +61,7 @@ test('with TLS and a password it serves all shards, and the others while one is 
     const config = find(manifest, 'ConfigMap', 'holdfast-node').data['server.conf']
     files.write(
       `${shard}.conf`,
-      `${config}\ntls-port ${port}\ncontrol-port ${port + 1}\ncluster-port ${port + 2}`,
+      `${config}${SHARING}tls-port ${port}\ncontrol-port ${port + 1}\ncluster-port ${port + 2}`,
     )
     launch(shard, containerOf('StatefulSet', `holdfast-shard-${shard}`), {
       ...{ POD_IP: '127.0.0.1', HOLDFAST_DOMAIN: '0.0.1', HOLDFAST_PORT: `${port}` },
@@ -97,7 +96,9 @@ test('with TLS and a password it serves all shards, and the others while one is 
       env: { HOLDFAST_PASSWORD: PASSWORD },
     },
   )
-  const check = launch(CHECK, find(manifest, 'Pod', 'holdfast-check').spec.containers[0])
+  const check = launch(CHECK, find(manifest, 'Pod', 'holdfast-check').spec.containers[0], {
+    HOLDFAST_PROXY_SERVICE: pods.addresses([PROXY])[0],
+  })
   const [said, [code]] = await Promise.all([text(check.stdout!), once(check, 'exit')])
   expect([code, said]).toEqual([
     0,

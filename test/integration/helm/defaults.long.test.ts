@@ -7,8 +7,9 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { serverDirectives } from '../../../cli/kubernetes/state/directives.ts'
 import { Certificates } from '../../support/certificates.ts'
-import { configuredIn, Manager, managed, stateIn, textsOf } from '../../support/kubernetes/manager.ts'
+import { Manager, managed, stateIn, textsOf } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   chartDirectory,
@@ -22,8 +23,6 @@ import {
 import { ApiServer } from './api-server.ts'
 
 const build = join(import.meta.dirname, '../../released/build-last.sh')
-const chartOf = (...commit: string[]) =>
-  join(execFileSync(build, commit, { encoding: 'utf8' }).trim(), 'helm/holdfast')
 const scratch = mkdtempSync(join(tmpdir(), 'holdfast-charts-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
 
@@ -33,9 +32,7 @@ function slimCopy(chart: string, name: string): string {
   return join(scratch, name)
 }
 
-const OLD = slimCopy(chartOf('44e9611d'), 'old')
-/** The last one without a manager. */
-const UNMANAGED = slimCopy(chartOf('6d9b1604'), 'unmanaged')
+const OLD = slimCopy(join(execFileSync(build, { encoding: 'utf8' }).trim(), 'helm/holdfast'), 'old')
 const NEW = slimCopy(chartDirectory, 'new')
 const BOTH = { 'server.quorumWrites': 'receipt', 'proxy.enabled': true }
 const NEITHER = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
@@ -70,19 +67,17 @@ async function sync(values: Values = {}): Promise<void> {
   await manager.settle(api.objects)
 }
 
-const inForce = (objects: Manifest) => stateIn(objects) ?? configuredIn(objects)
-
 function modes(objects: Manifest = api.objects): string {
-  const { quorumWrites, proxy } = inForce(objects).modes
+  const { quorumWrites, proxy } = stateIn(objects)!.modes
   const hasPods = objects.some(
     ({ kind, metadata }) => kind === 'Deployment' && metadata.name === 'holdfast-proxy',
   )
   const hasProxy = binding(objects).host!.startsWith('holdfast-proxy.')
-  expect([hasProxy, hasProxy && !hasPods]).toEqual([proxy ?? hasPods, false])
+  expect([hasProxy, hasProxy && !hasPods]).toEqual([proxy, false])
   return hasProxy ? `${quorumWrites} proxy` : quorumWrites
 }
 
-const maxmemory = (objects = api.objects) => inForce(objects).maxmemory / 2 ** 20
+const maxmemory = (objects = api.objects) => stateIn(objects)!.maxmemory / 2 ** 20
 const serverPod = (objects = api.objects) => find(objects, 'StatefulSet', 'holdfast').spec.template
 const request = (objects = api.objects) => serverPod(objects).spec.containers[0].resources.requests?.memory
 
@@ -121,24 +116,12 @@ describe('a new release', () => {
     [{ 'server.config.rename-command': ['KEYS ""', 'multi m'] }, 'receipt', 'needs multi'],
     [{ 'server.config.rename-command': 'KEYS ""', 'tls.enabled': true }, 'receipt proxy', 'URL: rediss:'],
     [{ extraObjects: [own] }, 'receipt', 'a proxy of their own'],
-    [
-      { tls: { enabled: true, existingSecret: 'later' }, 'rbac.create': false },
-      'receipt',
-      'not known to cover',
-    ],
-    [{ 'rbac.create': false }, 'receipt proxy', 'The proxy is on'],
     [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
   ]
 
   test.each(sets)('with %j gets: %s', async (values, wanted, note) => {
     expect(await install(values)).toContain(note)
     expect(modes()).toBe(wanted)
-  })
-
-  test.each(sets)('of 0.4.0 with %j upgrades and gets nothing', { tags: 'release' }, async values => {
-    await install(values, OLD)
-    await upgrade(values)
-    expect(modes()).toBe('no')
   })
 
   test.each([
@@ -185,9 +168,8 @@ describe('a new release', () => {
     })
   })
 
-  test('is the same by helm template, unless it has no manager', async () => {
+  test('is the same by helm template', async () => {
     expect(modes(await managed(render()))).toBe('receipt proxy')
-    expect(modes(render({ 'rbac.create': false }))).toBe('no')
   })
 })
 
@@ -208,25 +190,33 @@ test.each<Values>([{}, { 'cluster.enabled': true, 'tls.enabled': true, 'backup.t
 describe.each([
   ['helm', upgrade],
   ['plain manifests', sync],
-])('by %s, a release without a manager keeps its logins, memory and URL', (_, route) => {
-  const check = async (values: Values, chart: string) => {
+])('by %s, a release of 0.7.0 keeps its logins, modes, memory and URL', (_, route) => {
+  const check = async (values: Values, once: Values = {}) => {
     const facts = () => [
+      stateIn(api.objects)!.sharing,
       modes(),
       maxmemory(),
       binding(api.objects),
       ...['auth', 'tls', 'bus'].map(name => textsOf(api.objects, `holdfast-${name}`)),
     ]
-    await install(values, chart)
+    await install({ ...values, ...once }, OLD)
     const before = facts()
-    for (const _ of [1, 2]) {
-      await route(values)
-      expect([facts(), manager.said]).toMatchObject([before, []])
-    }
+    await route(values)
+    expect([facts(), manager.said]).toMatchObject([before, []])
   }
-  test('of 0.4.0', () => check({}, OLD))
-  test('of 0.6.0', () => check({ 'backup.to': 's3://bucket/shop' }, UNMANAGED))
-  test('a cluster of 0.6.0', { tags: 'release' }, () => check({ 'cluster.enabled': true }, UNMANAGED))
-  if (route === upgrade) test('with TLS', () => check({ 'tls.enabled': true }, UNMANAGED))
+  test('with TLS and backups', () => check({ 'tls.enabled': true, 'backup.to': 's3://bucket/shop' }))
+  test('without any mode', () => check({}, { ...NEITHER, 'server.sharedConfig': 'no' }))
+  test('a cluster', { tags: 'release' }, () => check({ 'cluster.enabled': true }))
+})
+
+test('a release of 0.7.0 without a manager is refused, and keeps its password by the way out', async () => {
+  const values = { 'rbac.create': false }
+  await install(values, OLD)
+  const { password } = binding(api.objects)
+  await expect(upgrade(values)).rejects.toThrow('Upgrade it to 0.7.0 with rbac.create=true first')
+  await apply('upgrade', OLD, { 'rbac.create': true })
+  await upgrade()
+  expect([modes(), binding(api.objects).password]).toEqual(['receipt proxy', password])
 })
 
 const RESTORE = { 'backup.restore.from': 's3://bucket/shop' }
@@ -259,11 +249,11 @@ test('an installation that has never come up is still new, and still has to be r
   await upgrade(smaller)
   expect([modes(), await restoresNow()]).toEqual(['no proxy', true])
   const hook = find(parseManifest(await api.helm('get', 'hooks', 'holdfast')), 'Pod', 'holdfast-restore')
-  const ofEarlierChart = { ...hook, metadata: { name: hook.metadata.name } }
+  const unmarked = { ...hook, metadata: { name: hook.metadata.name } }
   for (const [pod, phase, isRepeated] of [
     [hook, 'Failed', true],
     [hook, 'Succeeded', false],
-    [ofEarlierChart, 'Failed', false],
+    [unmarked, 'Failed', false],
   ] as const) {
     api.put({ ...pod, status: { phase } })
     await upgrade(smaller)
@@ -297,25 +287,18 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
 }
 
 describe('a release keeps its modes', () => {
-  describe('of 0.4.0', () => testKeeping({}, 'no', OLD))
+  describe('of 0.7.0', () => testKeeping({}, 'receipt proxy', OLD))
   describe('of this chart', () => testKeeping({}, 'receipt proxy', NEW))
-  describe('of 0.6.0', () => testKeeping({}, 'receipt proxy', UNMANAGED))
-  describe('of 0.4.0 with both', { tags: 'release' }, () =>
-    testKeeping({ ...BOTH, 'server.quorumWrites': 'fsync' }, 'fsync proxy', OLD),
-  )
   describe('of this chart with neither', { tags: 'release' }, () => testKeeping(NEITHER, 'no', NEW))
 })
 
-test.each([
-  ['0.4.0', 'no', OLD],
-  ['0.6.0', 'receipt proxy', UNMANAGED],
-])('over the volumes of %s a release gets: %s', async (_, wanted, chart) => {
-  await install({}, chart)
+test('over the volumes of 0.7.0 a release has their modes and their password', async () => {
+  await install(NEITHER, OLD)
   const { password } = binding(api.objects)
   await helm('uninstall')
   api.objects = api.objects.filter(({ kind }) => kind !== 'Secret')
   await install()
-  expect([modes(), binding(api.objects).password]).toEqual([wanted, password])
+  expect([modes(), binding(api.objects).password]).toEqual(['no', password])
 })
 
 test('over kept volumes, the proxy yields to other values, and quorum writes name the way out', async () => {
@@ -369,15 +352,20 @@ test('a running cluster gets the proxy only when it asks, and then keeps it and 
     cluster: { enabled: true, manager: { nodeSelector } },
     'server.resources.limits.memory': '512Mi',
   }
-  const state = () => [modes(), maxmemory(), JSON.stringify(api.objects).includes('full-coverage no')]
-  await install(values, OLD)
+  const coverage = () => {
+    const { env } = find(api.objects, 'StatefulSet', 'holdfast-shard-0').spec.template.spec.containers[0]
+    const own = JSON.parse(env.find(({ name }) => name === 'HOLDFAST_VALUES').value)
+    return serverDirectives(stateIn(api.objects)!, own)['cluster-require-full-coverage']
+  }
+  const state = () => [modes(), maxmemory(), coverage()]
+  await install({ ...values, ...NEITHER })
   expect(await upgrade(values)).toContain('proxy.enabled=true switches it on')
-  expect(state()).toEqual(['no', 288, false])
+  expect(state()).toEqual(['no', 288, undefined])
   expect(await upgrade({ 'proxy.enabled': true }, '--reset-then-reuse-values')).toContain(
     '64Mi for subscribers behind the proxy',
   )
   await upgrade(values)
-  expect(state()).toEqual(['no proxy', 288, true])
+  expect(state()).toEqual(['no proxy', 288, 'no'])
   expect(find(api.objects, 'Deployment', 'holdfast-proxy').spec.template.spec).toMatchObject({ nodeSelector })
 })
 
@@ -391,12 +379,10 @@ test('no other value switches a mode on or off', async () => {
   expect(modes()).toBe('no proxy')
 })
 
-test.each<[string, number, Values, string]>([
-  ['this chart', 236, {}, NEW],
-  ['0.4.0', 288, { 'proxy.enabled': true }, OLD],
-])('a small release of %s keeps a maxmemory of %i MiB', async (_, mebibytes, values, chart) => {
+test('a small release keeps its lowered maxmemory', async () => {
+  const mebibytes = 236
   const small = { 'server.resources.limits.memory': '512Mi' }
-  await install({ ...small, ...values }, chart)
+  await install(small)
   await upgrade(small)
   expect(maxmemory()).toBe(mebibytes)
   await helm('uninstall')
@@ -418,9 +404,9 @@ describe('room for backups', () => {
     expect(maxmemory()).toBe(564)
   })
 
-  test('is not taken from a release of 0.4.0, which is told the limit that it needs', async () => {
+  test('is not taken from a release that runs, which is told the limit that it needs', async () => {
     const values = { ...backups, ...BOTH }
-    await install(values, OLD)
+    await install()
     expect(await upgrade(values)).toContain('for backups, which is 1161Mi')
     expect(maxmemory()).toBe(672)
     const notes = await upgrade({ ...values, 'server.resources.limits.memory': '1161Mi' })
@@ -461,8 +447,8 @@ describe('the memory request', () => {
     expect(notes).not.toContain('WARNING')
   })
 
-  test('of 0.4.0 stays, with a warning, until maxmemory changes', async () => {
-    await install({}, OLD)
+  test('that is smaller stays, with a warning, until maxmemory changes', async () => {
+    await install({ 'server.resources.requests.memory': '512Mi' })
     expect(await upgrade()).toContain('requests 512Mi of memory, which is less than its maxmemory')
     expect(await upgrade({ 'server.maxmemory': '600mb' })).not.toContain('WARNING')
     expect(request()).toBe('930Mi')

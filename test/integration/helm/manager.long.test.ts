@@ -83,6 +83,19 @@ test('a sync that wipes the Secrets changes nothing', async () => {
   await expect.poll(texts).toEqual(before)
 })
 
+test('a state of a later release stops the manager, and stays', async () => {
+  const secret = find(release.objects, 'Secret', 'holdfast-state')
+  const { password } = stateIn(release.objects)!
+  const state = btoa(JSON.stringify({ ...stateIn(release.objects), format: 2 }))
+  release.patch(secret, { data: { state } })
+  await expect.poll(pending).toContain('The Secret holdfast-state has a state of format 2')
+  await expect.poll(() => release.logs[SERVERS[0]]).toContain('has a state of format 2')
+  await expectService()
+  expect(secret.data).toEqual({ state })
+  release.patch(secret, { data: { state: '' } })
+  await expect.poll(() => stateIn(release.objects)?.password).toBe(password)
+})
+
 test('a new password in the Secret is rotated in, although a server and the manager are killed', async () => {
   const { password: old } = binding(release.objects)
   release.patch(find(release.objects, 'Secret', 'holdfast-auth'), { data: { password: btoa('second') } })

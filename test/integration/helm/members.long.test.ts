@@ -157,8 +157,7 @@ test('a sentinel that is left alone by a scale-down replaces a primary that is d
   await expectRecord(1)
 })
 
-test('without the right to read the mark, the sentinels remember the founding', async () => {
-  const api = await startApi(403)
+test('without a mark, as with Compose, the sentinels remember the founding', async () => {
   pods.configure({ 'sentinel.replicas': 1 })
   pods.list([0], [5])
   pods.start(0, 5)
@@ -174,9 +173,9 @@ test('without the right to read the mark, the sentinels remember the founding', 
   })
   await expectRecord(2)
   await pods.wipe(0)
-  pods.start(0)
   // As in a new installation, which has only the volumes of the sentinels left.
-  api.status = 200
+  await startApi()
+  pods.start(0)
   await expectRecord(3)
   await expectWrite('second')
 })
@@ -204,7 +203,7 @@ test('a cache keeps its data while a copy is left, and otherwise comes back by i
 
 async function rollToAndFro(mode: string): Promise<void> {
   const build = join(import.meta.dirname, '../../released/build-last.sh')
-  const released = join(execFileSync(build, ['44e9611d'], { encoding: 'utf8' }).trim(), 'dist')
+  const released = join(execFileSync(build, { encoding: 'utf8' }).trim(), 'dist')
   const keys: string[] = []
   const isWhole = async (): Promise<boolean> => {
     const primary = (await askServers('INFO')).map(parseInfo).find(({ role }) => role === 'master')
@@ -241,7 +240,7 @@ async function rollToAndFro(mode: string): Promise<void> {
   await expectRecord(1)
 }
 
-describe('the last release is adopted, and rolls back', { tags: 'release' }, () => {
+describe('the pods of the last release are upgraded, and roll back', { tags: 'release' }, () => {
   test('with quorum-writes receipt', () => rollToAndFro('receipt'))
   test('with quorum-writes no', () => rollToAndFro('no'))
 })

@@ -97,15 +97,16 @@ test('a password is in Secrets only', () => {
   expect(made.metadata.annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' })
 })
 
-test.each<Values>([
-  {},
-  { 'auth.enabled': false, 'proxy.enabled': false },
-  { 'cluster.enabled': true, 'services.proxy.port': 7000 },
-])('with %j the manager fills the binding as the chart does without one', async more => {
+test.each<[Values, string]>([
+  [{}, 'proxy:6379'],
+  [{ 'auth.enabled': false, 'proxy.enabled': false }, 'primary:6379'],
+  [{ 'cluster.enabled': true, 'services.proxy.port': 7000 }, 'proxy:7000'],
+])('with %j the manager fills the binding with a URL of %s', async (more, entry) => {
   const password = `p@ss/w:rd %?#+"\\ é!'()*~-_.&=$,;😀`
   const values = { 'auth.password': password, 'proxy.enabled': true, ...more }
   const filled = binding(await managed(render(values)))
-  expect(filled).toEqual(binding(render({ ...values, 'rbac.create': false })))
+  const address = `holdfast-${entry.replace(':', '.default.svc.cluster.local:')}`
+  expect([new URL(filled.uri!).host, `${filled.host}:${filled.port}`]).toEqual([address, address])
   expect(decodeURIComponent(new URL(filled.uri!).password)).toBe('auth.enabled' in more ? '' : password)
 })
 
@@ -122,8 +123,7 @@ test('the notes warn of a maxmemory whose resident memory may exceed the limit',
   expect(direct('737MB')).toMatch(/NOTES:(?!.*WARNING)/s)
   const small = { 'proxy.enabled': true, 'server.resources.limits.memory': '512Mi' }
   expect(notes(small)).toMatch(/NOTES:(?!.*WARNING)/s)
-  // Without a manager, nothing lowers maxmemory for the proxy.
-  expect(notes({ ...small, 'rbac.create': false })).toContain('behind the proxy, which is 572Mi')
+  expect(notes({ ...small, 'server.maxmemory': '288mb' })).toContain('behind the proxy, which is 572Mi')
 })
 
 test('maxmemory follows from the limit', () => {
@@ -296,10 +296,9 @@ test('the notes name what there is', async () => {
   }
 })
 
-test('the proxies get their URL in a way that an image of 0.5.0 ignores', () => {
+test('the proxies are told their URL', () => {
   const { spec } = find(render({ 'proxy.enabled': true }), 'Deployment', 'holdfast-proxy')
-  const [{ args, env }] = spec.template.spec.containers
-  expect(args).not.toContain('--announce-url')
+  const [{ env }] = spec.template.spec.containers
   expect(env).toContainEqual({
     name: 'HOLDFAST_ANNOUNCE_URL',
     value: expect.stringMatching(/^redis:\/\/holdfast-proxy\..*:6379$/),

@@ -76,9 +76,13 @@ test('a sentinel may change nothing, a proxy only evicts, and a node of a cluste
 test.each<[Values, string[]]>([
   [{}, ['holdfast', 'holdfast-manager', 'holdfast-proxy', 'holdfast-sentinel']],
   [{ serviceAccount: { create: false, name: 'ours' } }, ['ours', 'ours', 'ours', 'ours']],
-  [{ 'rbac.create': false, 'proxy.enabled': true }, ['holdfast']],
-  [{ 'rbac.create': false, 'cluster.enabled': true }, ['holdfast']],
 ])('with %j, the pods that have a token have the accounts %j', (values, accounts) => {
   const holders = render(values).filter(object => JSON.stringify(object).includes('serviceAccountToken'))
   expect(holders.map(({ spec }) => spec.template.spec.serviceAccountName).sort()).toEqual(accounts)
+})
+
+test('rbac.create=false leaves out just what templates/rbac.yaml shows', () => {
+  const [roles, rest] = [render({}, '--show-only=templates/rbac.yaml'), render({ 'rbac.create': false })]
+  expect(new Set(roles.map(({ kind }) => kind))).toEqual(new Set(['Role', 'RoleBinding']))
+  expect(new Set([...roles, ...rest])).toEqual(new Set(render()))
 })

@@ -1,16 +1,12 @@
-/*
- * The Secrets that the chart creates. The manager fills them. Without one, helm does that once if it has
- * access to the cluster; a tool that renders without access does not, because each rendering would differ.
- */
-
+/* The Secrets that the chart creates and the manager fills, and what helm refuses by what it finds in them. */
 import { X509Certificate } from 'node:crypto'
 import { beforeEach, expect, test } from 'vitest'
+import { FORMAT } from '../../../cli/kubernetes/state/state.ts'
 import { managed } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   find,
   type KubernetesObject,
-  type Manifest,
   render,
   type Values,
 } from '../../support/kubernetes/manifest.ts'
@@ -26,63 +22,24 @@ beforeEach(() => {
 const putSecret = (name: string, data: Data) =>
   api.put({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, data })
 
-const UNMANAGED = { 'rbac.create': false }
-const renderUnmanaged = (values: Values = {}) => api.render({ ...UNMANAGED, ...values })
-
 /** Puts a release that serves into the cluster. */
 async function install(values: Values): Promise<void> {
   api.objects = await managed(render(values))
 }
 
 const dataOf = (object: KubernetesObject) => object.data as Data
-const secretNames = (manifest: Manifest) =>
-  manifest.filter(({ kind }) => kind === 'Secret').map(({ metadata }) => metadata.name)
 
-test('without a manager they are made once, and what the cluster has stays', async () => {
-  const first = await renderUnmanaged({ 'tls.enabled': true })
-  for (const name of ['holdfast-auth', 'holdfast-tls']) putSecret(name, dataOf(find(first, 'Secret', name)))
-  const password = Buffer.from(
-    dataOf(find(api.objects, 'Secret', 'holdfast-auth')).password!,
-    'base64',
-  ).toString()
-  expect(password).toMatch(/^[A-Za-z0-9]{32}$/)
-  expect(binding(first)).toMatchObject({ password, uri: expect.stringContaining(`:${password}@`) })
-  expect(binding(first).caData).toContain('BEGIN CERTIFICATE')
-  const again = await renderUnmanaged({ 'tls.enabled': true })
-  for (const name of ['holdfast-auth', 'holdfast-tls', 'holdfast-binding']) {
-    expect(find(again, 'Secret', name)).toEqual(find(first, 'Secret', name))
-  }
-})
-
-test.each([true, false])(
-  'with rbac.create=%s, the certificate covers the names of the Services',
-  async create => {
-    const tls = { enabled: true, extraNames: ['cache.example.com'], extraAddresses: ['192.0.2.1'] }
-    const data = dataOf(
-      find(await managed(await api.render({ tls, rbac: { create } })), 'Secret', 'holdfast-tls'),
-    )
-    const certificate = new X509Certificate(atob(data['tls.crt']!))
-    const names = ['primary', 'replica', 'sentinel', 'proxy', 'cluster'].flatMap(service =>
-      ['', '.default', '.default.svc', '.default.svc.cluster.local'].map(end => `holdfast-${service}${end}`),
-    )
-    expect([...names, ...tls.extraNames, 'other'].filter(name => !certificate.checkHost(name))).toEqual([
-      'other',
-    ])
-    expect(certificate.checkIP('192.0.2.1')).toBe('192.0.2.1')
-  },
-)
-
-test('without a manager, another password than the one in use is refused', async () => {
-  putSecret('holdfast-auth', { password: Buffer.from('old').toString('base64') })
-  await expect(renderUnmanaged({ 'auth.password': 'new' })).rejects.toThrow(
-    'auth.password: the Secret holdfast-auth has another one',
+test('the certificate covers the names of the Services', async () => {
+  const tls = { enabled: true, extraNames: ['cache.example.com'], extraAddresses: ['192.0.2.1'] }
+  const data = dataOf(find(await managed(render({ tls })), 'Secret', 'holdfast-tls'))
+  const certificate = new X509Certificate(atob(data['tls.crt']!))
+  const names = ['primary', 'replica', 'sentinel', 'proxy', 'cluster'].flatMap(service =>
+    ['', '.default', '.default.svc', '.default.svc.cluster.local'].map(end => `holdfast-${service}${end}`),
   )
-  const auth = find(await renderUnmanaged({ 'auth.password': 'old' }), 'Secret', 'holdfast-auth')
-  // A Secret of an earlier version without a token gets one.
-  expect(dataOf(auth)).toMatchObject({
-    ...dataOf(find(api.objects, 'Secret', 'holdfast-auth')),
-    'control-token': expect.any(String),
-  })
+  expect([...names, ...tls.extraNames, 'other'].filter(name => !certificate.checkHost(name))).toEqual([
+    'other',
+  ])
+  expect(certificate.checkIP('192.0.2.1')).toBe('192.0.2.1')
 })
 
 test('a Secret of ones own without the key is refused with the keys that it has', async () => {
@@ -92,9 +49,9 @@ test('a Secret of ones own without the key is refused with the keys that it has'
     'auth.existingSecret: the Secret mine has no key password, only pass, user',
   )
   const values = { 'auth.existingSecret': 'mine', 'auth.secretKey': 'pass' }
-  expect(binding(await renderUnmanaged(values))).toMatchObject({
-    password: 'x',
-  })
+  expect(binding(await managed([...api.objects, ...(await api.render(values))])).password).toBe('x')
+  const bus = api.render({ cluster: { enabled: true, existingSecret: 'mine' } })
+  await expect(bus).rejects.toThrow('cluster.existingSecret: the Secret mine has no key secret')
 })
 
 test('a certificate without its authority, as public issuers give it, is refused by name', async () => {
@@ -103,20 +60,6 @@ test('a certificate without its authority, as public issuers give it, is refused
   await expect(wrong).rejects.toThrow(
     'tls.existingSecret: the Secret public has no key ca.crt, only tls.crt, tls.key',
   )
-})
-
-test('without a cluster and a manager every rendering is the same, and makes no secret', () => {
-  const values = { ...UNMANAGED, 'tls.enabled': true }
-  const manifest = render(values)
-  expect(render(values)).toEqual(manifest)
-  expect(secretNames(manifest)).toEqual(['holdfast-binding'])
-  expect(binding(manifest)).toMatchObject({
-    passwordSecret: 'holdfast-auth',
-  })
-  const given = { ...UNMANAGED, 'auth.password': 'given' }
-  expect(render(given)).toEqual(render(given))
-  const { password, 'control-token': token } = dataOf(find(render(given), 'Secret', 'holdfast-auth'))
-  expect(token).not.toBe(password)
 })
 
 test('an upgrade does not take the majority from a running sync set', async () => {
@@ -129,19 +72,6 @@ test('an upgrade does not take the majority from a running sync set', async () =
   expect(find(await upgrade(4), 'StatefulSet', 'holdfast').spec).toMatchObject({ replicas: 4 })
 })
 
-test('without a manager, the secret of the bus is made once, and not from the password', async () => {
-  const values = { ...UNMANAGED, 'cluster.enabled': true, 'auth.password': 'x' }
-  const secretIn = (manifest: Manifest) => dataOf(find(manifest, 'Secret', 'holdfast-bus'))
-  const first = secretIn(await renderUnmanaged(values))
-  expect(Buffer.from(first.secret!, 'base64').toString()).toMatch(/^[A-Za-z0-9]{32}$/)
-  expect(first).not.toEqual(secretIn(render(values)))
-  putSecret('holdfast-bus', first)
-  expect(secretIn(await renderUnmanaged(values))).toEqual(first)
-  putSecret('mine', { other: 'eA==' })
-  const wrong = renderUnmanaged({ ...values, 'cluster.existingSecret': 'mine' })
-  await expect(wrong).rejects.toThrow('cluster.existingSecret: the Secret mine has no key secret')
-})
-
 test.each([
   [false, 'a primary with sentinels'],
   [true, 'a cluster'],
@@ -151,21 +81,18 @@ test.each([
   await expect(upgrade).rejects.toThrow(`cluster.enabled: this release runs ${runs} (`)
 })
 
-test('without a manager, a new release shares its users; one that runs changes only by way of prepare', async () => {
-  const logins = async (values: Values = {}) =>
-    JSON.stringify(await renderUnmanaged(values)).match(/(masteruser|auth-user \w+) holdfast-node/g)
-      ?.length ?? 0
-  expect(await logins()).toBe(2)
-  await install(UNMANAGED)
-  expect(await logins()).toBe(0)
-  await expect(logins({ 'server.sharedConfig': 'yes' })).rejects.toThrow('Upgrade to prepare first')
-  await install({ ...UNMANAGED, 'server.sharedConfig': 'prepare' })
-  expect(await logins({ 'server.sharedConfig': true })).toBe(2)
-  await install({ ...UNMANAGED, 'server.sharedConfig': 'yes' })
-  expect(await logins()).toBe(2)
+test.each([
+  ['{"stage":', 'The Secret holdfast-state has a damaged state'],
+  [
+    JSON.stringify({ format: FORMAT + 1 }),
+    `a state of format ${FORMAT + 1}, and this chart reads only format ${FORMAT}.`,
+  ],
+])('the state %s is refused', async (state, refusal) => {
+  putSecret('holdfast-state', { state: btoa(state) })
+  await expect(api.render()).rejects.toThrow(refusal)
 })
 
-test('with a manager they have no data, so that no sync undoes what it fills in', () => {
+test('they have no data, so that no sync undoes what it fills in', () => {
   const secrets = render({ 'tls.enabled': true, 'cluster.enabled': true }).filter(
     ({ kind }) => kind === 'Secret',
   )

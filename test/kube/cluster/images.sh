@@ -50,9 +50,8 @@ image() {
   tar -C "$root" --mtime=@0 -cf "$dir/node.tar" .
   rm -rf "$root/usr"
   cp -r "$dist" "$root/app"
-  # Early releases have no proxy.
   for program in "$root"/app/{server,sentinel,proxy}/main.js; do
-    [ ! -e "$program" ] || node "$program" --version >/dev/null
+    node "$program" --version >/dev/null
   done
   chmod -R a+rX "$root/app"
   mkdir "$root/app/bin"

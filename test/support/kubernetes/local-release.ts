@@ -1,5 +1,5 @@
 /*
- * A release with a manager as processes, each with its rendered environment and a loopback address of its own.
+ * A release as processes, each with its rendered environment and a loopback address of its own.
  * A stand-in for the Kubernetes API has the rendered objects, and tells the pods each other's addresses.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -23,7 +23,7 @@ export class LocalRelease {
   /** Whether the API shows the pods as ready. */
   isReady = false
   readonly logs: Record<string, string> = {}
-  private readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-release-'))
+  readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-release-'))
   private readonly running = new Map<string, ChildProcess>()
   private readonly watches = new Map<ServerResponse, KubernetesObject | undefined>()
   private readonly server = createServer(

@@ -3,14 +3,13 @@
  * Nothing is started, so a rotation of the password, which talks to the processes, is left out.
  */
 import { bindingOf } from '../../../cli/kubernetes/manager/binding.ts'
-import { earlierNote, hadProxy } from '../../../cli/kubernetes/manager/earlier-chart.ts'
 import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
 import { nextState, refusalsOf } from '../../../cli/kubernetes/manager/next-state.ts'
 import { Sources } from '../../../cli/kubernetes/manager/sources.ts'
 import type { Wish } from '../../../cli/kubernetes/manager/wish.ts'
 import type { ReleasePod } from '../../../cli/kubernetes/manager/workloads.ts'
 import type { Secret } from '../../../cli/kubernetes/secrets.ts'
-import { type Found, foundIn, type State } from '../../../cli/kubernetes/state/state.ts'
+import { type Found, readState, type State } from '../../../cli/kubernetes/state/state.ts'
 import { find, type Manifest } from './manifest.ts'
 
 const ROUNDS_MAX = 8
@@ -42,28 +41,17 @@ export function secretsIn(objects: Manifest) {
   }
 }
 
-/** Null without a manager. */
+/** Null after an uninstallation. */
 export function wishIn(objects: Manifest): Wish | null {
   return JSON.parse(named(objects, 'ConfigMap', 'holdfast-members')?.data?.wish ?? 'null')
 }
 
 export function stateIn(objects: Manifest): State | null {
-  return JSON.parse(textsOf(objects, 'holdfast-state')?.state ?? 'null')
+  const text = textsOf(objects, 'holdfast-state')?.state
+  return text ? readState(text, 'The Secret') : null
 }
 
-/** What the volume of a server without a manager tells. */
-export function configuredIn(objects: Manifest): Found {
-  const config = objects.find(({ data }) => data?.['server.conf'])!.data['server.conf']
-  const auth = textsOf(objects, 'holdfast-auth')
-  const added = {
-    masterauth: auth?.password,
-    'control-token': auth?.['control-token'],
-    'cluster-secret': textsOf(objects, 'holdfast-bus')?.secret,
-  }
-  return foundIn(name => added[name] ?? new RegExp(`^${name} (.*)`, 'm').exec(config)?.[1] ?? '')
-}
-
-function podsOf(objects: Manifest, isManaged: boolean): ReleasePod[] {
+function podsOf(objects: Manifest): ReleasePod[] {
   return objects.flatMap(({ metadata: { name: group }, spec }) => {
     const component = spec?.template?.metadata.labels['app.kubernetes.io/component']
     return Array.from({ length: component ? spec.replicas : 0 }, (_, at) => {
@@ -76,7 +64,7 @@ function podsOf(objects: Manifest, isManaged: boolean): ReleasePod[] {
         node: '',
         zone: '',
         isReady: true,
-        isManaged,
+        isManaged: true,
       }
     })
   })
@@ -88,15 +76,14 @@ export class Manager {
   volume: Found | null = null
   /** What the last call has done, and what it has warned of. */
   said: string[] = []
-  private pods: ReleasePod[] = []
 
   /** Fills the Secrets among the objects, and takes the state as far as it goes. */
   async settle(objects: Manifest): Promise<Manifest> {
     const wish = wishIn(objects)
     this.said = []
-    if (wish !== null) await this.follow(wish, objects)
-    this.pods = podsOf(objects, wish !== null)
-    if (this.pods.length > 0) this.volume = wish === null ? configuredIn(objects) : stateIn(objects)
+    if (wish === null) return objects
+    await this.follow(wish, objects)
+    this.volume = stateIn(objects)
     return objects
   }
 
@@ -105,12 +92,11 @@ export class Manager {
     const sources = new Sources(secrets, 'holdfast', 'default')
     let state = stateIn(objects) ?? (await this.begin(wish, sources, objects))
     // Until a server has served, the state follows the values.
-    if (state?.stage === 'new')
-      state = firstState(wish, await sources.read(wish, state), { found: null, isServing: false }, false)
+    if (state?.stage === 'new') state = firstState(wish, await sources.read(wish, state), null)
     if (state === null) return
     this.said.push(...refusalsOf(state, wish))
     for (let round = 0; round < ROUNDS_MAX && !this.said[0]?.includes('cannot change'); round++) {
-      const workloads = { pods: podsOf(objects, true), rollout: null }
+      const workloads = { pods: podsOf(objects), rollout: null }
       const next = nextState({ ...state, stage: 'serving' }, wish, await sources.read(wish, state), workloads)
       this.said.push(...next.steps)
       state = next.state
@@ -120,15 +106,12 @@ export class Manager {
   }
 
   private async begin(wish: Wish, sources: Sources, objects: Manifest): Promise<State | null> {
-    const servers = podsOf(objects, true).filter(({ component }) => component === 'server')
-    const past = pastOf(wish, new Map(servers.map(({ name }) => [name, this.volume])), null, this.pods, 0)
+    const servers = podsOf(objects).filter(({ component }) => component === 'server')
+    const past = pastOf(wish, new Map(servers.map(({ name }) => [name, this.volume])), [], 0)
     if (typeof past === 'string') throw new Error(past)
     const wanted = await sources.read(wish, past.found)
     this.said.push(...wanted.problems)
-    const ask = async (_: string, path: string) =>
-      JSON.stringify(named(objects, 'ConfigMap', path.split('/').at(-1)!) ?? {})
-    const note = await earlierNote({ HOLDFAST_FULLNAME: 'holdfast' }, { ask }, wish)
-    return firstState(wish, wanted, past, hadProxy(this.pods, note.proxy))
+    return firstState(wish, wanted, past.found)
   }
 }
 

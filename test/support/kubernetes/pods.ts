@@ -1,4 +1,7 @@
-/* The pods' program as processes on loopback, with the chart's configuration. Each pod is a number. */
+/*
+ * The pods' program as processes on loopback, with the chart's configuration and without a state, as Compose
+ * runs it. Each pod is a number.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,6 +11,8 @@ import { node, program } from '../programs.ts'
 import { knownSecrets, render, type Values } from './manifest.ts'
 
 export const PASSWORD = 'of-the-shop'
+/** What a state would add to the configuration of a server. */
+export const SHARING = 'shared-config yes\nshared-config-same-files yes\nmasteruser holdfast-node\n'
 export const DIST: string = join(dirname(program('cli', 'bundle')), '..')
 
 export class Pods {
@@ -32,15 +37,11 @@ export class Pods {
   }
 
   configure(values: Values): void {
-    // Without a manager, the mounted configuration is all that a pod needs.
-    const common = {
-      ...knownSecrets,
-      'rbac.create': false,
-      'server.sharedConfig': 'yes',
-      'server.config': { 'warm-up': 'no' },
-    }
+    const common = { ...knownSecrets, 'server.config': { 'warm-up': 'no' } }
     const maps = render({ ...common, ...values }).filter(({ kind }) => kind === 'ConfigMap')
     this.configs = Object.assign({}, ...maps.map(map => map.data))
+    this.configs['server.conf'] += SHARING
+    this.configs['sentinel.conf'] += 'sentinel auth-user mymaster holdfast-node\n'
     this.files.write('password', PASSWORD)
   }
 

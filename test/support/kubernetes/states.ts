@@ -49,13 +49,13 @@ export const WANTED: Wanted = { ...LOGINS, problems: [] }
 
 export const STATE: State = {
   ...LOGINS,
+  format: 1,
   writtenAt: 0,
   stage: 'serving',
   fixed: WISH.fixed,
   modes: { quorumWrites: 'receipt', sharedConfig: 'yes', proxy: true },
   revisions: {},
   sharing: 'yes',
-  sharingBefore: 'yes',
   usesProxy: true,
   proxyService: WISH.proxy,
   maxmemory: 672 * MIB,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
 import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
-import { type Found, UNKNOWN } from '../../../cli/kubernetes/state/state.ts'
+import type { Found } from '../../../cli/kubernetes/state/state.ts'
 import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
 
 const LONG_MS = 3_600_000
@@ -15,58 +15,46 @@ const EARLIER: Found = {
   hasTls: false,
   certificate: null,
 }
-const NEW = { found: null, isServing: false }
+const NEW = { found: null }
 
 const volumes = (...said: (Found | null)[]) => new Map(said.map((found, at) => [`r-${at}`, found]))
 
 describe('the past of a release', () => {
   test('is empty when all volumes are', () => {
-    expect(pastOf(WISH, volumes(null, null, null), null, [], 0)).toEqual(NEW)
+    expect(pastOf(WISH, volumes(null, null, null), [], 0)).toEqual(NEW)
   })
 
   test('waits for a silent server, and for ever if most are silent', () => {
-    expect(pastOf(WISH, volumes(null, null), null, [], 0)).toMatch(/have not said .*: r-2\.$/)
-    expect(pastOf(WISH, volumes(null, null), null, [], LONG_MS)).toEqual(NEW)
-    expect(pastOf(WISH, volumes(null), null, [], LONG_MS)).toContain('r-1, r-2')
-    expect(pastOf({ servers: { r: 2 } }, volumes(null), null, [], LONG_MS)).toContain('r-1')
+    expect(pastOf(WISH, volumes(null, null), [], 0)).toMatch(/have not said .*: r-2\.$/)
+    expect(pastOf(WISH, volumes(null, null), [], LONG_MS)).toEqual(NEW)
+    expect(pastOf(WISH, volumes(null), [], LONG_MS)).toContain('r-1, r-2')
+    expect(pastOf({ servers: { r: 2 } }, volumes(null), [], LONG_MS)).toContain('r-1')
   })
 
   test('is what any used volume has, and of several the latest copy of the state', () => {
     const [older, newer] = [1, 2].map(writtenAt => ({ ...STATE, writtenAt }))
-    expect(pastOf(WISH, volumes(null, EARLIER, null), null, [], 0)).toEqual({ ...NEW, found: EARLIER })
-    expect(pastOf(WISH, volumes(EARLIER, newer, older), null, [], 0)).toEqual({ ...NEW, found: newer })
+    expect(pastOf(WISH, volumes(null, EARLIER, null), [], 0)).toEqual({ found: EARLIER })
+    expect(pastOf(WISH, volumes(EARLIER, newer, older), [], 0)).toEqual({ found: newer })
   })
 
-  test('is never empty while a server is ready', () => {
-    const pods = [podOf('r-0', { isManaged: false })]
-    expect(pastOf(WISH, volumes(null, null, null), null, pods, LONG_MS)).toContain('Servers are running')
-    expect(pastOf(WISH, volumes(), EARLIER, pods, 0)).toEqual({ found: EARLIER, isServing: true })
+  test('is only a whole state while a server is ready', () => {
+    const pods = [podOf('r-2')]
+    for (const found of [null, EARLIER])
+      expect(pastOf(WISH, volumes(found, found, found), pods, LONG_MS)).toContain('Servers are running')
+    expect(pastOf(WISH, volumes(STATE), pods, 0)).toEqual({ found: STATE, running: STATE })
   })
 
-  test('is what a running server says, although a volume says otherwise', () => {
-    expect(pastOf(WISH, volumes(STATE), EARLIER, [podOf('r-1')], 0)).toEqual({
-      found: EARLIER,
-      isServing: true,
-    })
-  })
-
-  test('is not empty while a sentinel of an earlier chart runs', () => {
-    const pods = [podOf('r-sentinel-0', { isManaged: false })]
-    expect(pastOf(WISH, volumes(null, null, null), null, pods, 0)).toEqual({ ...NEW, found: UNKNOWN })
-  })
-
-  test('counts on servers of an earlier chart that are not ready', () => {
-    const pods = [podOf('r-1', { isManaged: false, isReady: false })]
-    expect(pastOf(WISH, volumes(EARLIER), null, pods, LONG_MS)).toEqual({ found: EARLIER, isServing: true })
+  test.each(['r-1', 'r-sentinel-0'])('is not guessed while %s is of a release without a manager', name => {
+    const pods = [podOf(name, { isManaged: false, isReady: false })]
+    for (const found of [null, EARLIER, STATE])
+      expect(pastOf(WISH, volumes(found, found, found), pods, LONG_MS)).toContain(`manager: ${name}. Go back`)
   })
 })
 
 describe('the first state', () => {
   test('of a new release has all modes, except those that the values switch off', () => {
-    expect(firstState(WISH, WANTED, NEW, false)).toEqual({ ...STATE, stage: 'new' })
-    expect(
-      firstState({ ...WISH, given: { quorumWrites: 'no' }, proxy: null }, WANTED, NEW, true),
-    ).toMatchObject({
+    expect(firstState(WISH, WANTED, null)).toEqual({ ...STATE, stage: 'new' })
+    expect(firstState({ ...WISH, given: { quorumWrites: 'no' }, proxy: null }, WANTED, null)).toMatchObject({
       modes: { quorumWrites: 'no', sharedConfig: 'yes', proxy: false },
       usesProxy: false,
       proxyService: null,
@@ -74,8 +62,8 @@ describe('the first state', () => {
   })
 
   test('waits for a password, and for a certificate', () => {
-    expect(firstState(WISH, { ...WANTED, password: undefined }, NEW, false)).toBeNull()
-    expect(firstState(WITH_TLS, WANTED, NEW, false)).toBeNull()
+    expect(firstState(WISH, { ...WANTED, password: undefined }, null)).toBeNull()
+    expect(firstState(WITH_TLS, WANTED, null)).toBeNull()
   })
 
   test.each([
@@ -83,35 +71,32 @@ describe('the first state', () => {
     ['r-primary.shop.svc', false],
   ])('with a certificate for %s uses the proxies: %s', async (name, usesProxy) => {
     const certificate = await newCertificate('ca', 'r', { names: [name], addresses: [] })
-    const state = firstState(WITH_TLS, { ...WANTED, certificate }, NEW, false)
+    const state = firstState(WITH_TLS, { ...WANTED, certificate }, null)
     expect(state).toMatchObject({ hasTls: true, certificate, usesProxy })
   })
 
-  test('of servers that run is what they have, whatever is wanted', () => {
-    const wish = { ...WITH_TLS, given: { sharedConfig: 'yes', proxy: true } } as const
-    expect(firstState(wish, WANTED, { found: EARLIER, isServing: true }, false)).toMatchObject({
-      ...EARLIER,
-      stage: 'serving',
-      modes: { quorumWrites: 'no', sharedConfig: 'yes', proxy: true },
-      sharing: 'no',
-      usesProxy: false,
-    })
-    expect(firstState(WITH_TLS, WANTED, { found: STATE, isServing: true }, false)).toEqual(STATE)
-  })
-
-  test.each([true, false])('over volumes keeps their modes, with a proxy: %s', proxy => {
-    const wish = { ...WISH, memory: memoryOf(512) }
-    expect(firstState(wish, WANTED, { found: EARLIER, isServing: false }, proxy)).toMatchObject({
+  test.each([
+    [true, true],
+    [false, false],
+    [undefined, true],
+  ])('over volumes keeps their modes; with a proxy of %s it has one: %s', (had, proxy) => {
+    const found = { ...EARLIER, modes: { ...EARLIER.modes, proxy: had } }
+    expect(firstState({ ...WISH, memory: memoryOf(512) }, WANTED, found)).toMatchObject({
       stage: 'idle',
       modes: { ...EARLIER.modes, proxy },
+      sharing: 'no',
       maxmemory: 288 * MIB,
       password: WANTED.password,
     })
   })
 
+  test('over volumes takes another sharedConfig, because all pods start by it', () => {
+    expect(firstState({ ...WISH, given: { sharedConfig: 'yes' } }, WANTED, EARLIER)!.sharing).toBe('yes')
+  })
+
   test('gives up no memory that data from elsewhere may need', () => {
     const of = (bringsData: boolean) =>
-      firstState({ ...WISH, memory: memoryOf(512), bringsData }, WANTED, NEW, false)
+      firstState({ ...WISH, memory: memoryOf(512), bringsData }, WANTED, null)
     expect([of(false)!.maxmemory / MIB, of(true)!.maxmemory / MIB]).toEqual([236, 288])
   })
 })

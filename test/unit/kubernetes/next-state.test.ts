@@ -56,40 +56,12 @@ describe('revisions', () => {
   })
 })
 
-test.each([
-  ['no', 'yes'],
-  ['yes', 'no'],
-] as const)(
-  'sharedConfig goes from %s to %s by way of prepare, when all pods have the step before',
-  (from, to) => {
-    const wish = { given: { sharedConfig: to } }
-    const before = {
-      ...STATE,
-      sharing: from,
-      sharingBefore: from,
-      modes: { ...STATE.modes, sharedConfig: from },
-    }
-    expect(next(before, wish, ROLLING)).toMatchObject({ state: { sharing: from }, waits: ROLLING.rollout })
-    const { state: prepared } = next(before, wish)
-    expect(prepared).toMatchObject({ sharing: 'prepare', outdated: ['r-0', 'r-sentinel-0'] })
-    expect(next(prepared, wish)).toMatchObject({
-      state: prepared,
-      waits: expect.stringContaining('replaced'),
-    })
-    const { state: last } = next(prepared, wish, REPLACED)
-    expect(last).toMatchObject({ sharing: to, outdated: ['new r-0', 'new r-sentinel-0'] })
-    expect(next(last, wish)).toEqual({
-      state: { ...last, sharingBefore: to, outdated: [] },
-      steps: [],
-      waits: null,
-    })
-  },
-)
-
-test('a step of sharedConfig is taken back without waiting for pods that it may have broken', () => {
-  const { state } = next(STATE, { given: { sharedConfig: 'no' } })
-  expect(next(state, { given: { sharedConfig: 'no' } }, ROLLING).state.sharing).toBe('prepare')
-  expect(next(state, { given: { sharedConfig: 'yes' } }, ROLLING).state.sharing).toBe('yes')
+test('neither a value nor a rollback changes sharedConfig', () => {
+  const revisions = { 1: { ...STATE.modes, sharedConfig: 'no' } } as const
+  for (const wish of [{ given: { sharedConfig: 'no' } }, { revision: 1 }]) {
+    const { state } = next({ ...STATE, revisions }, wish)
+    expect(state).toMatchObject({ sharing: 'yes', modes: STATE.modes, outdated: [] })
+  }
 })
 
 test('the user is asked to delete the pods that the manager may not evict', () => {
@@ -100,14 +72,11 @@ test('the user is asked to delete the pods that the manager may not evict', () =
 describe('TLS', () => {
   const secure = { ...STATE, hasTls: true, certificate }
 
-  test('is switched on only when all pods are settled, follow the state, and can have a certificate', () => {
-    const earlierProxy = { ...SETTLED, pods: [podOf('r-proxy-0', { isManaged: false })] }
-    for (const workloads of [ROLLING, earlierProxy]) {
-      expect(next(STATE, WITH_TLS, workloads, { certificate })).toMatchObject({
-        state: { hasTls: false, certificate },
-        waits: expect.any(String),
-      })
-    }
+  test('is switched on only when all pods are settled, and can have a certificate', () => {
+    expect(next(STATE, WITH_TLS, ROLLING, { certificate })).toMatchObject({
+      state: { hasTls: false, certificate },
+      waits: expect.any(String),
+    })
     expect(next(STATE, WITH_TLS).state).toEqual(STATE)
     expect(next(STATE, WITH_TLS, SETTLED, { certificate })).toMatchObject({ state: secure, waits: null })
   })
@@ -169,6 +138,7 @@ test('a smaller maxmemory is noted only when all servers have it, so that going 
 
 test.each<[object, RegExp]>([
   [{ fixed: { 'server.port': 7000, later: 1 } }, /server.port: .* Set it to 6379 again/],
+  [{ given: { sharedConfig: 'no' } }, /server.sharedConfig: .* Set it to auto/],
   [{ againstQuorum: 'too few servers' }, /too few servers.*quorumWrites=no/],
   [{ proxy: null }, /leave out the proxies/],
   [{ memory: memoryOf(300) }, /hold 500 MiB/],

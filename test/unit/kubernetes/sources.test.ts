@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:tls'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { newCertificate } from '../../../cli/kubernetes/manager/certificate.ts'
 import { lackOfNames, Sources } from '../../../cli/kubernetes/manager/sources.ts'
-import { type Certificate, UNKNOWN } from '../../../cli/kubernetes/state/state.ts'
+import type { Certificate } from '../../../cli/kubernetes/state/state.ts'
 import { secretsIn, textsOf } from '../../support/kubernetes/manager.ts'
 import { STATE, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
 
@@ -34,19 +34,17 @@ describe('logins', () => {
     expect(await sources.read(wish, null)).toEqual(wanted)
   })
 
-  test('are put back into a wiped Secret, but not before the past is known', async () => {
+  test('are put back into a wiped Secret', async () => {
     const [sources, texts] = sourcesOf({ 'r-auth': {} })
-    expect((await sources.read(WISH, 'unknown')).password).toBeUndefined()
-    expect(texts('r-auth')).toEqual({})
     expect(await sources.read(WISH, STATE)).toMatchObject({ password: STATE.password, problems: [] })
     expect(texts('r-auth')).toEqual(AUTH['r-auth'])
   })
 
-  test('come back as the latest password during a rotation, and never as a new one', async () => {
+  test('come back as the latest password during a rotation', async () => {
     const passwordAfter = async (had: Parameters<Sources['read']>[1]) =>
       (await sourcesOf({ 'r-auth': {} })[0].read(WISH, had)).password
     const rotating = { ...STATE, rotation: { passwords: [STATE.password, 'second'], since: null } }
-    expect([await passwordAfter(rotating), await passwordAfter(UNKNOWN)]).toEqual(['second', undefined])
+    expect(await passwordAfter(rotating)).toBe('second')
   })
 
   test('that somebody has put in stay, and count without the final newline', async () => {
@@ -107,7 +105,7 @@ describe('a certificate', () => {
     expect(new X509Certificate(certificate!.cert).issuer).toBe('CN=r of shop')
   })
 
-  test('is not made while servers run with one that only the Secret had', async () => {
+  test('is not made over volumes whose servers had one that only the Secret had', async () => {
     const [sources, texts] = sourcesOf({ ...AUTH, 'r-tls': {} })
     expect((await sources.read(WITH_TLS, secure(null))).certificate).toBeUndefined()
     expect(texts('r-tls')).toEqual({})

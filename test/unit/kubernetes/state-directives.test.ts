@@ -7,8 +7,7 @@ import {
   transportOf,
   withDirectives,
 } from '../../../cli/kubernetes/state/directives.ts'
-import { foundIn } from '../../../cli/kubernetes/state/state.ts'
-import { MIB, memoryOf, STATE } from '../../support/kubernetes/states.ts'
+import { memoryOf, STATE } from '../../support/kubernetes/states.ts'
 
 const OWN = { fixed: {}, hasControlTls: false, open: ['quorum-writes'], memory: memoryOf(1024) }
 const linesOf = (text: string) => text.split('\n').filter(Boolean)
@@ -22,22 +21,17 @@ test("its lines replace or remove the chart's of the same name, and the user's c
   expect(linesOf(withDirectives(chart + users, directives))).toEqual([...merged, ...linesOf(users)])
 })
 
-test.each(['no', 'prepare', 'yes'] as const)(
-  'a server with sharing %s tells the modes that it got',
-  sharing => {
-    const given = {
-      ...Object.fromEntries(pairsOf(serverDirectives({ ...STATE, sharing }, OWN))),
-      masterauth: 'x',
-    }
-    expect(foundIn(name => given[name] ?? '')).toMatchObject({
-      modes: { quorumWrites: 'receipt', sharedConfig: sharing },
-      maxmemory: 672 * MIB,
-    })
-    expect(pairsOf(sentinelDirectives({ ...STATE, sharing }, 'shop'))).toEqual(
-      sharing === 'yes' ? [['sentinel auth-user shop', 'holdfast-node']] : [],
-    )
-  },
-)
+test.each([
+  ['no', []],
+  ['prepare', ['shared-config', 'shared-config-same-files', 'user holdfast-node']],
+  ['yes', ['shared-config', 'shared-config-same-files', 'masteruser']],
+] as const)('with sharing %s a server gets %j', (sharing, names) => {
+  const given = pairsOf(serverDirectives({ ...STATE, sharing }, OWN)).map(([name]) => name)
+  expect(given).toEqual([...names, 'quorum-writes', 'quorum-min-servers', 'maxmemory'])
+  expect(pairsOf(sentinelDirectives({ ...STATE, sharing }, 'shop'))).toEqual(
+    sharing === 'yes' ? [['sentinel auth-user shop', 'holdfast-node']] : [],
+  )
+})
 
 test('what the values say is left alone', () => {
   const names = Object.keys(

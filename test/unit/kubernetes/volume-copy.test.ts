@@ -1,9 +1,9 @@
 /* What a server's volume tells of its release. */
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
-import { FROM_STATE, foundOnVolume, keepCopy } from '../../../cli/kubernetes/state/volume-copy.ts'
+import { checkCopy, FROM_STATE, foundOnVolume, keepCopy } from '../../../cli/kubernetes/state/volume-copy.ts'
 import { STATE } from '../../support/kubernetes/states.ts'
 
 const CONFIG = 'replica-announce-ip r-0.r-data.shop\nmaxmemory 1\nmasterauth "sé same"\nmaxmemory 2mb\n'
@@ -19,6 +19,7 @@ const CONFIGURED = {
 
 const env = { HOLDFAST_DATA: '', HOLDFAST_DOMAIN: 'r-data.shop' }
 const write = (name: string, text: string) => writeFileSync(join(env.HOLDFAST_DATA, name), text)
+const read = (name: string) => readFileSync(join(env.HOLDFAST_DATA, name), 'utf8')
 
 beforeEach(() => {
   env.HOLDFAST_DATA = mkdtempSync(join(tmpdir(), 'holdfast-volume-'))
@@ -42,7 +43,7 @@ test('its copy of the state, which only the owner may read', () => {
   expect(statSync(join(env.HOLDFAST_DATA, 'release.json')).mode & 0o777).toBe(0o600)
 })
 
-test('its configuration, if a pod without a manager has written that since', () => {
+test('its configuration, if a pod without a state has written that since', () => {
   keepCopy(env, STATE)
   write('holdfast.conf', CONFIG)
   expect(foundOnVolume(env)).toEqual(CONFIGURED)
@@ -51,5 +52,15 @@ test('its configuration, if a pod without a manager has written that since', () 
 test('its configuration, if the copy is damaged', () => {
   write('holdfast.conf', `${FROM_STATE}\n${CONFIG}`)
   write('release.json', '{"stage":')
+  const logged: string[] = []
+  checkCopy(env, text => logged.push(text))
+  expect(logged).toEqual([expect.stringMatching(/release.json has a damaged state/)])
   expect(foundOnVolume(env)).toEqual(CONFIGURED)
+  expect(read('release.json.damaged')).toBe('{"stage":')
+})
+
+test('the copy of a later release stops the server, and stays', () => {
+  write('release.json', '{"format":2}')
+  expect(() => checkCopy(env, () => {})).toThrow('a state of format 2')
+  expect(read('release.json')).toBe('{"format":2}')
 })

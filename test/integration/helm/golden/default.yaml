@@ -78,7 +78,7 @@
 - apiVersion: networking.k8s.io/v1
   kind: NetworkPolicy
   metadata:
-    name: holdfast-sentinel
+    name: holdfast-manager
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -86,33 +86,16 @@
       app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
-      app.kubernetes.io/component: sentinel
+      app.kubernetes.io/component: manager
   spec:
     podSelector:
       matchLabels:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/instance: holdfast
-        app.kubernetes.io/component: sentinel
+        app.kubernetes.io/component: manager
     policyTypes:
       - Ingress
       - Egress
-    ingress:
-      - from:
-          - podSelector:
-              matchLabels:
-                app.kubernetes.io/name: holdfast
-                app.kubernetes.io/instance: holdfast
-        ports:
-          - protocol: TCP
-            port: 26379
-          - protocol: TCP
-            port: 29379
-      - ports:
-          - protocol: TCP
-            port: 26379
-      - ports:
-          - protocol: TCP
-            port: 29379
     egress:
       - to:
           - podSelector:
@@ -151,7 +134,7 @@
 - apiVersion: networking.k8s.io/v1
   kind: NetworkPolicy
   metadata:
-    name: holdfast-manager
+    name: holdfast-sentinel
     namespace: default
     labels:
       app.kubernetes.io/name: holdfast
@@ -159,16 +142,33 @@
       app.kubernetes.io/version: 0.8.0
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
-      app.kubernetes.io/component: manager
+      app.kubernetes.io/component: sentinel
   spec:
     podSelector:
       matchLabels:
         app.kubernetes.io/name: holdfast
         app.kubernetes.io/instance: holdfast
-        app.kubernetes.io/component: manager
+        app.kubernetes.io/component: sentinel
     policyTypes:
       - Ingress
       - Egress
+    ingress:
+      - from:
+          - podSelector:
+              matchLabels:
+                app.kubernetes.io/name: holdfast
+                app.kubernetes.io/instance: holdfast
+        ports:
+          - protocol: TCP
+            port: 26379
+          - protocol: TCP
+            port: 29379
+      - ports:
+          - protocol: TCP
+            port: 26379
+      - ports:
+          - protocol: TCP
+            port: 29379
     egress:
       - to:
           - podSelector:
@@ -451,7 +451,7 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
   data:
-    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
+    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
       holdfast-1.holdfast-data.default.svc.cluster.local:6379
@@ -526,7 +526,6 @@
       appendonly yes
       save ""
       appendfsync everysec
-      # The manager decides what `auto` means.
       repl-diskless-sync-delay 0
       busy-reply-threshold 25000
       tcp-backlog 4096
@@ -594,7 +593,6 @@
         - list
       resourceNames:
         - holdfast-members
-        - holdfast-server-modes
     - apiGroups:
         - ""
       resources:
@@ -1679,7 +1677,7 @@
           app.kubernetes.io/version: 0.8.0
           app.kubernetes.io/component: server
         annotations:
-          checksum/config: eefe9ed6ec7f03125bfc393106adee4956150c96fb0d0fe735d72740579cd314
+          checksum/config: 81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5
       spec:
         terminationGracePeriodSeconds: 110
         serviceAccountName: holdfast
