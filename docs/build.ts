@@ -108,7 +108,7 @@ in Valkey's spelling. These are Holdfast's own:
 |---|---|---|
 | \`sentinel fast-detection <name> <yes or no>\` | \`yes\` | whether a primary that has crashed is [replaced at once](operations.md#failovers), without waiting for \`down-after-milliseconds\` |
 | \`sentinel refused-after-milliseconds <name> <ms>\` | \`0\` | a server that refuses connections is down after this time, which takes the place of \`fast-detection\`; 0: not set |
-| \`sentinel deployment-id <name> <id>\` | none | the deployment whose record it follows, and saves as \`known-deployment\` and, with two sites, \`known-site\`. Setting an empty ID drops the record, as Redis and release 0.4.0 need before they read this file |
+| \`sentinel deployment-id <name> <id>\` | none | the deployment whose record it follows, and saves as \`known-deployment\` and, with two sites, \`known-site\`. Setting an empty ID drops the record, as Redis needs before it reads this file |
 | \`sentinel reboot-guard <name> <yes or no>\` | \`yes\` | whether a primary that restarted with less data than its replicas is replaced |
 
 A sentinel uses the directives below. Other directives of a server's file are accepted, too, and do nothing.

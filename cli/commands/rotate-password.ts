@@ -224,7 +224,7 @@ function stepsForFiles(
   }))
 }
 
-/** Redis and earlier releases cannot tell, and answer with an error. */
+/** Redis and Valkey cannot tell, and answer with an error. */
 async function warnOfOtherSource(server: Questioner): Promise<void> {
   if ((await attempt(server.ask<string>('REPLCONF', 'SHARED-ELSEWHERE', '"masterauth"'))) !== 'true') return
   warn(

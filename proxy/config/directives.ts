@@ -61,12 +61,6 @@ const directives: readonly Directive[] = [
   directive({ name: 'tcp-backlog', kind: integer(0), default: '511' }),
   directive({ name: 'tcp-keepalive', kind: integer(0), default: '300' }),
   directive({ name: 'maxclients', kind: integer(0), default: '0' }),
-  directive({
-    name: 'io-uring',
-    kind: oneOf(['auto', 'yes', 'no']),
-    default: 'auto',
-    ignored: 'the event loop is as fast with epoll',
-  }),
   ...tlsDirectives,
   directive({ name: 'control-port', kind: integer(0, 65535), default: '0' }),
   directive({ name: 'control-bind', kind: addresses, default: '127.0.0.1' }),

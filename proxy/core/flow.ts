@@ -171,7 +171,7 @@ export class Flow implements Holder {
     this.stalledAt = isWaiting ? requests.answered : -1
     this.hasSent = false
     if (!requests.isSentWhole) return !(hasStopped && replies.isAckWanted)
-    if (isStalled && this.pausedServer === upstream && upstream.version > 1) {
+    if (isStalled && this.pausedServer === upstream && upstream.knowsProxies) {
       // The writes of a client that reads no replies must run all the same.
       upstream.ask([['PROXY', 'GO']])
     } else if (this.unackedBytes >= IDLE_ACK_BYTES && !isWaiting) {

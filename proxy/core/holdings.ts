@@ -22,9 +22,9 @@ export class Holdings {
     return this.now() < this.pausedUntil
   }
 
-  /** Redis and release 0.4.0 take any cursor for their own, and number their clients alike. */
-  areMisreadBy(version: number): boolean {
-    return version < 2 && (this.scans.size > 0 || (this.knowsId && this.clientId === 0))
+  /** Redis and Valkey take any cursor for their own, and number their clients alike. */
+  get areMisreadByRedis(): boolean {
+    return this.scans.size > 0 || (this.knowsId && this.clientId === 0)
   }
 
   /** A subcommand of CLIENT has succeeded. */

@@ -2,9 +2,7 @@
 import {
   type LateSubscription,
   type Listening,
-  MARKS_VERSION,
   NOTES,
-  SHARD_MARKS_VERSION,
 } from '../../shared/resp/proxy-messages.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import type { ClientState } from './client-state.ts'
@@ -23,12 +21,10 @@ export class Listener {
   /** The last request that an earlier server may have run. */
   private doubted = 0
   private hasMarks = false
-  private readonly isInCluster: boolean
   private readonly requests: Requests
   private readonly state: ClientState
 
-  constructor(requests: Requests, state: ClientState, isInCluster: boolean) {
-    this.isInCluster = isInCluster
+  constructor(requests: Requests, state: ClientState) {
     this.requests = requests
     this.state = state
   }
@@ -51,10 +47,10 @@ export class Listener {
     return true
   }
 
-  /** A server of that version has taken the session, and the requests in flight are not rewound yet. */
-  attached(version: number): void {
+  /** A server has taken the session, and the requests in flight are not rewound yet. */
+  attached(hasMarks: boolean): void {
     this.isAside = false
-    this.hasMarks = version >= (this.isInCluster ? SHARD_MARKS_VERSION : MARKS_VERSION)
+    this.hasMarks = hasMarks
     this.doubted = Math.max(this.doubted, this.requests.sent)
     if (this.state.subscribed === 0) [this.mark, this.heard] = ['', 0]
     else if (this.mark === '') this.gap ??= 'its messages had no place in a log'

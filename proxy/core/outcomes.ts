@@ -1,5 +1,5 @@
 /** What a session asks the next server about its requests in flight, and what follows from the answer. */
-import { type Attachment, MAY_WRITE_VERSION } from '../../shared/resp/proxy-protocol.ts'
+import { type Attachment, PROXY_VERSION } from '../../shared/resp/proxy-protocol.ts'
 import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
 import type { Welcome } from './upstream.ts'
@@ -13,8 +13,8 @@ export class Outcomes {
   private mayHaveLost = false
   /** Its last server confirmed writes unless the client chose otherwise. */
   private confirmsByDefault = false
-  /** That of its last server's protocol. */
-  private version = 0
+  /** Its last server has told us where its writes are. Redis and Valkey do not. */
+  private wasTold = false
   private readonly requests: Requests
   private readonly replies: Replies
 
@@ -37,7 +37,7 @@ export class Outcomes {
     return {
       attempt: ++this.attempt,
       ticket: resumeToken,
-      lastVersion: this.version,
+      lastVersion: PROXY_VERSION,
       answered: requests.answered,
       doubts: requests.doubts(),
     }
@@ -64,7 +64,7 @@ export class Outcomes {
    * without a quorum, and the same sync set has the others.
    */
   private provesWrites(welcome: Welcome | null): boolean {
-    if (this.version < MAY_WRITE_VERSION || welcome === null || welcome.version < 2) return false
+    if (!this.wasTold || welcome === null) return false
     return this.resumeToken === '' || setOf(this.resumeToken) === setOf(welcome.resumeToken)
   }
 
@@ -76,7 +76,7 @@ export class Outcomes {
     this.mayHaveLost ||= this.requests.answered > this.replies.notedTo
     this.replies.notedTo = Number.POSITIVE_INFINITY
     this.resumeToken = welcome?.resumeToken ?? ''
-    this.version = welcome?.version ?? 0
+    this.wasTold = welcome !== null
     this.confirmedBy = set
     this.confirmsByDefault = welcome?.confirms === true
   }

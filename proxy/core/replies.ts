@@ -73,7 +73,7 @@ export class Replies {
     this.cuts = cuts
     this.requests = requests
     this.state = state
-    this.listener = new Listener(requests, state, cuts !== null)
+    this.listener = new Listener(requests, state)
   }
 
   /** @param room the most bytes of an incomplete value that are held back */

@@ -87,7 +87,7 @@ export class Restoration {
       own.push(['PROXY', 'START', String(answered), this.state.isWatching ? 'WATCHED' : 'CLEAN'])
     if (hasWaited && next?.number === this.blocking) {
       const waitedMs = this.clock.now() - this.blockingAt
-      if (upstream.version > 1 && readsFromNow(next))
+      if (upstream.knowsProxies && readsFromNow(next))
         own.push(['PROXY', 'WAITED', String(Math.floor(waitedMs))])
       own.push(resumed(next, waitedMs))
       requests.skip()

@@ -47,7 +47,6 @@ interface Watch {
   refusals: number
   /** What it was last told on them; null unless it has our deployment's ID. */
   reported: ProxyReport | null
-  takesDetails: boolean
   view: View | null
   askedAt: number
   heardAt: number
@@ -172,7 +171,6 @@ export class Sentinels {
         logins: '',
         refusals: 0,
         reported: null,
-        takesDetails: false,
         view: null,
         askedAt: 0,
         heardAt: 0,
@@ -245,7 +243,6 @@ export class Sentinels {
     watch.problem = problem
     if (/^NO(AUTH|PERM)/.test(problem)) watch.refusals++
     watch.reported = null
-    watch.takesDetails = false
   }
 
   private ask(watch: Watch): void {
@@ -260,13 +257,9 @@ export class Sentinels {
     if (reports) {
       watch.reported = this.listener.report()
       const report = this.membership.report(this.name, watch.laddr, watch.reported)
-      if (watch.takesDetails)
         report.push(JSON.stringify({ ...this.listener.details(), url: this.membership.url(watch.laddr) }))
       client.ask(report, reply => {
         briefing = readBriefing(reply)
-        if (watch.takesDetails || !briefing?.takesDetails) return
-        watch.takesDetails = true
-        this.ask(watch)
       })
     }
     client.askAll(requests, (reply, index) => {

@@ -55,7 +55,7 @@ export class Trunks {
     return this.latest?.address === address && this.latest.state === 'open'
   }
 
-  /** A primary may know trunks although it has refused one: it was full, or has been upgraded since. */
+  /** A primary may know trunks although it has refused one: it was full, or Holdfast has replaced Redis since. */
   learn(areKnown: boolean): void {
     this.areUnknown = !areKnown
     if (areKnown && this.latest?.state === 'refused') this.latest = null

@@ -10,7 +10,7 @@ import {
   type Attachment,
   CROWDED,
   PROXY_VERSION,
-  recoveredBytesMax,
+  RECOVERED_BYTES_MAX,
 } from '../../shared/resp/proxy-protocol.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
 import { ReplyParser, ReplyProtocolError } from '../../shared/resp/reply-parser.ts'
@@ -26,7 +26,6 @@ const WOULD_BE_LOCAL =
 
 /** The reply to PROXY ATTACH. */
 export interface Welcome {
-  readonly version: number
   /** `sync set:log offset`; '' if the server does not record. */
   readonly resumeToken: string
   readonly isBelieved: boolean
@@ -35,13 +34,12 @@ export interface Welcome {
   /** Replies wait for a quorum, unless the client chooses otherwise. */
   readonly confirms: boolean
   readonly replies: Uint8Array
-  /** 0 before version 2. */
   readonly clientId: number
 }
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
 export interface UpstreamEvents {
-  /** Null from a server without PROXY: Redis, or an earlier release. */
+  /** Null from a server without PROXY: Redis or Valkey. */
   attached(welcome: Welcome | null): void
   received(chunk: Uint8Array, n: number): void
   /** Null if the server has just closed it. */
@@ -57,8 +55,6 @@ export class Upstream {
   transport: Transport
   isOpen = false
   knowsProxies = true
-  /** That of its server's protocol, once it is attached. */
-  version = 0
   /** Its server's run ID, or else address; and whether the server has closed it. */
   runId: string
   isBroken = false
@@ -83,7 +79,7 @@ export class Upstream {
   private dial(mayShare: boolean): Transport {
     const isCurrent = (): boolean => !this.isClosed && transport === this.transport
     this.parser = new ReplyParser(
-      { replyBytes: 2 * recoveredBytesMax(PROXY_VERSION) },
+      { replyBytes: 2 * RECOVERED_BYTES_MAX },
       reply => isCurrent() && this.parser !== null && this.answered(reply),
     )
     const events: DialEvents = {
@@ -124,21 +120,11 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [
-        resumeToken,
-        isBelieved,
-        mayGoOn,
-        confirms,
-        replies,
-        version = 1,
-        runId = this.runId,
-        clientId = 0,
-      ] = reply
+      const [resumeToken, isBelieved, mayGoOn, confirms, replies, version, runId, clientId] = reply
+      if (!(Number(version) >= PROXY_VERSION)) return events.lost('It is older than Holdfast 0.7.0: upgrade it')
       this.runId = String(runId)
-      this.version = Number(version)
-      this.hub.trunks.learn(this.version > 1)
+      this.hub.trunks.learn(true)
       return events.attached({
-        version: this.version,
         resumeToken: String(resumeToken),
         isBelieved: isBelieved === 1,
         mayGoOn: mayGoOn === 1,

@@ -32,7 +32,7 @@ export interface SavedState {
 
 const COUNT = '# saved '
 const CONFIGURED = '# configured: '
-/** Hides the lines that an earlier release would refuse: nobody edits this file for a rollback. */
+/** Releases 0.5.0 to 0.7.0 wrote the lines of the record behind this. */
 const NEWER = '# since 0.5: '
 /** In `sentinel monitor <name> <host> <port> <quorum>`. */
 const QUORUM_AT = 5
@@ -49,8 +49,7 @@ export function formatSaved(
     `${COUNT}${count}`,
     ...configured.map(line => `${CONFIGURED}${line}`),
   ]
-  const state = text.replace(/^(?=sentinel (deployment-id|known-deployment|known-site) )/gm, NEWER)
-  return stampSaved(`${head.join('\n')}\n${state}`, count)
+  return stampSaved(`${head.join('\n')}\n${text}`, count)
 }
 
 /** Ends the text of a state file with a comment that has its checksum, instead of an earlier one. */

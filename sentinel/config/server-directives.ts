@@ -55,7 +55,7 @@ cf-expansion-factor cf-max-expansions
 ts-retention-policy ts-chunk-size-bytes ts-duplicate-policy ts-ignore-max-time-diff ts-ignore-max-val-diff
 cluster-blacklist-ttl cluster-manual-failover-timeout cluster-slot-stats-enabled cluster-databases
 cluster-fast-failover cluster-secret cluster-compatibility-sample-ratio active-expire-effort activerehashing
-primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up io-uring
+primary-port shutdown-successor replica-lineage-guard-seconds replica-promote-diverged warm-up
 verify-interval
 cluster-bus-auth rdb-dialect repl-dialect skip-unsupported-keys
 deployment-id deployment-domain site-backlog-size quorum-after-power-loss

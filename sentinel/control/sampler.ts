@@ -52,7 +52,6 @@ export class SentinelSampler extends Sampler {
       where: hostAndPort(state.announceIp || 'localhost', state.announcePort || state.port),
       info: parseInfo(infoLines(HEALTH, look()).join('\n')),
       now: this.sentinel.now(),
-      hasOldProxies: this.sentinel.hasOldProxies,
       infoOf: (server: Instance) => this.answer(addressOf(server)),
     }
     return [...state.masters].map(([name, master]) => [

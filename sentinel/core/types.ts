@@ -38,7 +38,7 @@ export interface Crash {
 
 /** What a server with quorum writes reports in INFO (sync-set.ts). Its epochs are not the sentinels'. */
 export interface QuorumReport {
-  /** What it takes our down-after for, ms. Null in a cluster, and up to release 0.6. */
+  /** What it takes our down-after for, ms. Null in a cluster. */
   downAfter: number | null
   readonly state: string
   /** 0: it has no sync set. */

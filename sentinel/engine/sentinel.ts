@@ -114,14 +114,6 @@ export class Sentinel implements ReplySink {
     this.nextRequest = 1
   }
 
-  /** Proxies of 0.4.0 and earlier make no reports. They show only by subscribing to just these channels. */
-  get hasOldProxies(): boolean {
-    const subscribers = [...(this.pubsub.channelNames().get('+promoted-slave') ?? [])]
-    return subscribers.some(
-      ({ channels }) => [...channels!].join() === '+switch-master,+promoted-slave,+reboot',
-    )
-  }
-
   /** The core's time: monotonic, whole milliseconds. */
   now(): number {
     return coreTime(this.clock)

@@ -15,13 +15,7 @@ export function infoOf({ command, info, sdown }: Instance): Fields | Error {
 export const DEPLOYMENT_CONDITIONS: InfoField<Subject> = rows({
   read: ({ sentinel }: Subject) =>
     [...sentinel.state.masters].flatMap(([name, master]) => {
-      const sources = {
-        where: `localhost:${sentinel.state.port}`,
-        info: {},
-        now: sentinel.now(),
-        hasOldProxies: sentinel.hasOldProxies,
-        infoOf,
-      }
+      const sources = { where: `localhost:${sentinel.state.port}`, info: {}, now: sentinel.now(), infoOf }
       const { notes, problems } = deploymentVerdict(observe(sentinel.state, master, sources))
       const found = new Set([...problems, ...notes].map(({ code }) => code))
       return Object.keys(OF_A_DEPLOYMENT).map(code => ({ name, code, holds: found.has(code) }))

@@ -45,7 +45,6 @@ interface Sources {
   readonly info: Fields
   readonly now: number
   /** See `Sentinel`. */
-  readonly hasOldProxies?: boolean
   readonly infoOf: (server: Instance) => Fields | Error
 }
 
@@ -53,7 +52,7 @@ interface Sources {
 export function observe(
   state: SentinelState,
   master: Master,
-  { where, info, now, infoOf, hasOldProxies }: Sources,
+  { where, info, now, infoOf }: Sources,
 ): Observation {
   const rowOf = (instance: Instance): Fields => parsePairs(fieldsOf(state, master, instance, now))
   const replicas = [...master.replicas.values()]
@@ -70,7 +69,7 @@ export function observe(
     noQuorum: lackOfQuorum(state, master.name),
     id: state.myid,
     record: master.record,
-    proxies: proxiesOf(state, master, now, hasOldProxies).map(each => parsePairs(proxyFields(each))),
+    proxies: proxiesOf(state, master, now).map(each => parsePairs(proxyFields(each))),
   }
   const silent = newest.sentinels.filter(row => hasFlag(row, 's_down'))
   // From the promotion on, clients are sent to the replica.

@@ -109,7 +109,6 @@ export class Lookout {
       this.compare(self, now)
     this.absences = absences
     const isEmpty = isEmptied(master)
-    const hasDeadHost = this.compared.some(({ code }) => code === 'host-down')
     return {
       self,
       sightings: isEmpty ? [EMPTIED] : [...down, ...this.own(self), ...this.compared],
@@ -117,8 +116,8 @@ export class Lookout {
       isWaiting: isWaiting(master) && !isEmpty,
       turnMs,
       delayOf(code, address) {
-        // These are alarms of a later release, and that of 0.5.0 for all hosts.
-        if (rowOf(code) === undefined || (code === 'host-down' && address === '' && hasDeadHost)) return null
+        // It is an alarm of a later release.
+        if (rowOf(code) === undefined) return null
         if (!NOT_COMPARED.has(code)) return 2 * COMPARE_MS + master.downAfter
         const isOurs = isOwn(code, address, self) && SENTINEL_CODES.some(each => each === code)
         return isOurs || (DOWN.includes(code) && address !== self) ? SETTLE_MS + master.downAfter : null
@@ -127,8 +126,8 @@ export class Lookout {
   }
 
   private compare(where: string, now: number): void {
-    const { state, hasOldProxies } = this.sentinel
-    const seen = observe(state, this.master(), { where, info: {}, now, hasOldProxies, infoOf })
+    const { state } = this.sentinel
+    const seen = observe(state, this.master(), { where, info: {}, now, infoOf })
     const { members, problems } = deploymentVerdict(seen)
     // A proxy that has said that it stops has longer to return.
     const sudden = silentProxies(state, this.master(), now).length > 0 ? ['proxy-down', 'no-proxy'] : []

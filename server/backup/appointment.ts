@@ -6,8 +6,7 @@
  *
  *   REPLCONF ACK "backup name held-from uploaded archived-offset snapshot-time problem<tab>from cut problem"
  *
- * The part after the tab is the replica's `Upkeep`. Releases up to 0.3.0 lack it. They are never chosen,
- * because their retention respects neither the owners of folders nor undo points.
+ * The part after the tab is the replica's `Upkeep`.
  */
 import type { Progress } from '../log/backup-notes.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'

@@ -229,12 +229,9 @@ export class Backups implements LocalBackups {
       ({ isPrimary, shardId }) =>
         isPrimary && isShardFolder(shardId) && shardId !== shardOf(this.shard ?? ''),
     )
-    return others.map(({ shardId, backupSuffix, hasToldShard, slotCount }) => ({
+    return others.map(({ shardId, backupSuffix, slotCount }) => ({
       folder: shardId + (backupSuffix ?? ''),
-      // Releases up to 0.3.0 announce no suffix. We assume that they have none only if we have none either.
-      // Otherwise a copy of a cluster would record the folders of the original as its own.
-      isCertain:
-        slotCount > 0 && (backupSuffix !== null || (hasToldShard && this.parts.folderChoice.suffix === '')),
+      isCertain: slotCount > 0 && backupSuffix !== null,
     }))
   }
 

@@ -33,7 +33,7 @@ const UNFOUNDED = 'UNFOUNDED'
 const ASYNCHRONOUS = 'ASYNCHRONOUS'
 
 export class Introductions implements Introducer {
-  /** As our primary has said; Redis and earlier releases always serve. */
+  /** As our primary has said; Redis and Valkey always serve. */
   isPrimaryServing = true
   private refusedAt = Number.NEGATIVE_INFINITY
   private readonly quorum: Quorum

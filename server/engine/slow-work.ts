@@ -1,12 +1,10 @@
 /**
  * Tells the sentinels, on the channel of hellos, of waits that the watchdog cannot report
- * (docs/internals/busy.md): the leader waits for members that are busy or have much to store. Sentinels of
- * 0.3.0 ignore the watchdog, so a very large request is announced too.
+ * (docs/internals/busy.md): the leader waits for members that are busy or have much to store.
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { PubSub } from '../../shared/pubsub/pubsub.ts'
 import { HELLO_CHANNEL, SLOW_WORK } from '../../shared/replication/hello.ts'
-import { workMs } from '../log/commit.ts'
 
 /** Shorter work is not announced, nor is an end that moves by less, ms. */
 const NOTICE_MS = 250
@@ -20,11 +18,6 @@ export class SlowWork {
   constructor(pubsub: PubSub, state: { readonly steadyNow: number }) {
     this.pubsub = pubsub
     this.state = state
-  }
-
-  /** So many bytes of a request have arrived. */
-  receives(bytes: number): void {
-    this.announce(workMs(bytes))
   }
 
   announce(ms: number): void {

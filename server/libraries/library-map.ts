@@ -23,7 +23,7 @@ export const entry = record({
 export interface Entry extends Infer<typeof entry> {}
 
 export const STAMPS = 'library-stamp'
-/** Of a library that came from a file or an earlier release. It reaches only shards that lack its name. */
+/** Of a library that came from a file or from Redis. It reaches only shards that lack its name. */
 const UNSTAMPED = '0'.repeat(2 * DIGITS)
 const RECORD = /^([0-9a-f]{24}) ([0-9a-f]*)$/
 
@@ -77,7 +77,7 @@ export class LibraryMap extends StampedMap<Entry> {
     else this.metadata.set(STAMPS, name, `${stamp} ${this.functions.libraries.get(name)?.digest ?? ''}`)
   }
 
-  /** A primary of release 0.6.0 changes a library and leaves its record. That change is the later one. */
+  /** A primary that is Redis or Valkey changes a library and leaves its record. That change is the later one. */
   private stampFor(name: string, digest: string): string {
     const [, stamp = UNSTAMPED, recorded = digest] = RECORD.exec(this.metadata.get(STAMPS, name) ?? '') ?? []
     if (recorded === digest) return stamp

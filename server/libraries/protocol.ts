@@ -21,5 +21,5 @@ export const LIBRARIES_PROTOCOL: Protocol<Verb> = {
   replyBytes: 64 * 2 ** 20,
   linksMax: 1,
   downFlags: NodeFlag.handshake | NodeFlag.noAddress | NodeFlag.pfail,
-  unsupported: 'it is Redis, Valkey or a Holdfast before 0.7.0, so send FUNCTION to it too',
+  unsupported: 'it is Redis or Valkey, so send FUNCTION to it too',
 }

@@ -20,7 +20,7 @@ import type { CommandLog } from './command-log.ts'
 export const NOTHING = -1
 export const EVERYTHING: number = Number.POSITIVE_INFINITY
 
-/** What a replica says of its clients in REPLCONF ACK. Releases up to 0.5.0 take `none` for `some`. */
+/** What a replica says of its clients in REPLCONF ACK. */
 export const Readers = { some: 0, waiting: 1, none: 2 } as const
 /** A server has readers for this long after it has shown data. */
 const READERS_MS = 60_000

@@ -1,6 +1,6 @@
 /**
  * What a primary adds to its log for other Holdfast servers. A control record is a PING with one argument,
- * which Redis, Valkey and earlier releases pass over; its prefix names the kind, and the rest is the body.
+ * which Redis and Valkey pass over; its prefix names the kind, and the rest is the body.
  * Logs contain these prefixes, so they must be recognised for ever.
  */
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'

@@ -42,7 +42,7 @@ export function wrapOptional(script: string | null, command: readonly Word[]): W
   return controlRecord('command', packWords(command))
 }
 
-/** The request that carries PUBLISH or SPUBLISH in a cluster. Releases up to 0.6.0 do not look into it. */
+/** The request that carries PUBLISH or SPUBLISH in a cluster. Redis and Valkey do not look into it. */
 export function wrapMessage(args: Args): Args {
   return Args.ofList(controlRecord('message', packWords([args.view(0), args.view(1), args.view(2)])))
 }

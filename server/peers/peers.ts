@@ -15,7 +15,7 @@ import { LinkPool, NO_ANSWER, PeerLink } from './links.ts'
 export type Answer<Value> = { readonly value: Value } | ErrorReply
 export type Peer = Address | ClusterNode
 
-/** As Redis, Valkey and earlier releases answer too. */
+/** As Redis and Valkey answer too. */
 export const UNKNOWN_VERB = 'ERR Unrecognized REPLCONF'
 
 export interface Protocol<Verb extends string> {

@@ -64,7 +64,7 @@ export class ReadHints {
     const { maxmemoryBytes, maxmemoryPolicy } = server.settings
     if (maxmemoryBytes === 0 || !/-l[rf]u$/.test(maxmemoryPolicy) || replication.isReplica()) return []
     return [...replication.primary.peers].filter(
-      peer => peer.wantsReads && peer.state === 'online' && peer.port !== 0 && peer.knowsQuorum,
+      peer => peer.state === 'online' && peer.port !== 0 && peer.knowsQuorum,
     )
   }
 

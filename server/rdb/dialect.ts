@@ -117,7 +117,6 @@ export const TARGETS = {
 export type TargetName = keyof typeof TARGETS
 
 export const HOLDFAST: Target = { name: 'Holdfast', oldest: VERSION_WRITTEN, newest: VERSION_MEMBER_EXPIRY }
-export const EARLIER_HOLDFAST: Target = { ...HOLDFAST, name: 'Holdfast up to 0.6.0', newest: VERSION_NACK }
 
 /** Whether a peer reads wide edges, by its versions as in INFO; Redis has no second one. */
 export function isWideRelease(redisVersion: string | undefined, valkeyVersion?: string): boolean {
@@ -173,10 +172,9 @@ export function lacking(target: Target, used: Features): Feature[] {
 export function dialectFor(target: Target, used: Features): Dialect {
   const version = versionFor(target, used)
   const { streamType, fieldTimes, hasLaterForms } = dialectOf(version)
-  const isOurs = target === HOLDFAST || target === EARLIER_HOLDFAST
   // No peer that reads version 14 has wide edges.
   const readsNarrow =
-    target.narrowIn !== undefined || ((version === VERSION_NACK || hasLaterForms) && !isOurs)
+    target.narrowIn !== undefined || ((version === VERSION_NACK || hasLaterForms) && target !== HOLDFAST)
   const isNarrow = used.edges === true && readsNarrow
   return {
     version,

@@ -1,6 +1,6 @@
 /**
- * The replicas that have left, and that do not knock (shared/resp/knock.ts): Redis, Valkey and releases up to
- * 0.3.0. Beyond `maxclients` their first request looks like an application's, so only their hosts tell them.
+ * The replicas that have left, and that do not knock (shared/resp/knock.ts): Redis and Valkey.
+ * Beyond `maxclients` their first request looks like an application's, so only their hosts tell them.
  */
 import type { Client } from '../../shared/client/client.ts'
 import { ReplicaPeer } from './replica-peer.ts'
@@ -23,7 +23,7 @@ export class AbsentReplicas {
     if (!(peer instanceof ReplicaPeer) || peer.state === 'none' || peer.port === 0) return
     const { awaited } = this
     awaited.delete(placeOf(peer))
-    if (peer.knocks) return
+    if (peer.isHoldfast) return
     awaited.set(placeOf(peer), { host: hostOf(peer), untilMs: this.nowMs() + AWAITED_MS })
     if (awaited.size > AWAITED_MAX) awaited.delete(awaited.keys().next().value!)
   }

@@ -213,6 +213,7 @@ export class Handshake {
     if (options.password !== '') words.push(['auth', authRequest(options.user, options.password)])
     words.push(['listening-port', ['REPLCONF', 'listening-port', String(options.port)]])
     if (options.announceIp !== '') words.push(['ip-address', ['REPLCONF', 'ip-address', options.announceIp]])
+    // Only a primary of 0.7.0 needs chunks, parts, knock, reads, databases and rdb17 beside holdfast.
     const capabilities = 'eof psync2 holdfast quorum chunks parts knock end reads databases rdb17'.split(' ')
     if (options.metadataDigest !== null) capabilities.push(`metadata-${options.metadataDigest}`)
     words.push(['capa', ['REPLCONF', ...capabilities.flatMap(each => ['capa', each])]])

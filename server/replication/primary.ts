@@ -85,7 +85,7 @@ export class Primary {
       logger.notice(`Unable to partial resync with replica ${peer.name}, which may have our former data.`)
       return false
     }
-    if (!peer.knowsChunks && wanted - 1 <= server.keyspace.chunks.loggedAt) {
+    if (!peer.isHoldfast && wanted - 1 <= server.keyspace.chunks.loggedAt) {
       logger.notice(
         `Unable to partial resync with replica ${peer.name}, which does not know values in chunks.`,
       )

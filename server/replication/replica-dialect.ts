@@ -7,7 +7,6 @@
 import type { Server } from '../engine/server.ts'
 import { ABOUT_EDGES, featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
 import {
-  EARLIER_HOLDFAST,
   HOLDFAST,
   isWideRelease,
   lacking,
@@ -18,12 +17,12 @@ import {
 import { VERSION_FIELD_EXPIRY, VERSION_MEMBER_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 
-/** Redis 7.0, 7.2 and 7.4 have the same handshake, and so have Valkey 7.2 and our first release. */
+/** Redis 7.0, 7.2 and 7.4 have the same handshake, and so has Valkey 7.2. */
 const REDIS_7: Target = { name: 'Redis 7', oldest: VERSION_WRITTEN, newest: VERSION_FIELD_EXPIRY }
 
 export function targetOf(server: Server, peer: ReplicaPeer): Target {
   if (peer.rdbOnly) return fileTarget(server)
-  if (peer.isHoldfast) return peer.knowsRdb17 ? HOLDFAST : EARLIER_HOLDFAST
+  if (peer.isHoldfast) return HOLDFAST
   const major = Number.parseInt(peer.version, 10)
   if (major >= 9) return TARGETS[isWideRelease(undefined, peer.version) ? 'valkey-9.0' : 'valkey-9']
   if (major === 8) return TARGETS['valkey-8']
@@ -50,8 +49,8 @@ export function laterWriteRefusal(server: Server, peers: Iterable<ReplicaPeer>, 
 export function syncRefusal(server: Server, peer: ReplicaPeer): string | null {
   if (peer.rdbOnly || peer.noData) return null
   const other = server.keyspace.databases.find(({ index, table }) => index > 0 && table.count > 0)
-  if (server.inCluster && other !== undefined && !peer.knowsDatabases)
-    return `only Holdfast after 0.6.0 can hold database ${other.index} of a cluster`
+  if (server.inCluster && other !== undefined && !peer.isHoldfast)
+    return `only Holdfast can hold database ${other.index} of a cluster`
   const target = targetOf(server, peer)
   const feature = lacking(target, featuresInUse(server.keyspace)).find(({ isEssential }) => isEssential)
   return feature === undefined ? null : `${target.name} cannot load ${feature.words}`

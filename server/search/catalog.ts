@@ -42,8 +42,6 @@ export class Catalog {
         throw new SearchError(`ERR There may be at most ${INDEXES_MAX} indexes`)
     }
     this.define(name, [isReplayed(server) ? words : asCreated(words)])
-    // Release 0.3.0 drops an index without them.
-    indexes.lexicon.dropSynonyms(name)
     if (!isReplayed(server)) this.beginScan(name, indexes.get(name).definition.skipsInitialScan)
   }
 

@@ -47,7 +47,7 @@ export const SHARED_PROTOCOL: Protocol<Verb> = {
   prefix: 'SHARED',
   verbs: {
     CHANGE: { request: where(change, mayBeAsked), answer: count },
-    /** False if some entry is overruled. Release 0.3.0 always answers true, and takes false for true. */
+    /** False if some entry is overruled. */
     MERGE: { request: entries, answer: flag },
     INDEX: { request: text, answer: versions },
     COMPARE: { request: pairsOf(text, text), answer: texts },

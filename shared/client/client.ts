@@ -145,8 +145,7 @@ export interface ProxiedClient {
   readonly isBound: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */
   readonly sentAt: number
-  /** Null behind a proxy of release 0.4.0, and in a cluster of 0.6.0. */
-  readonly feed: MessageFeed | null
+  readonly feed: MessageFeed
   /** Whether the running request's reply may not be made in pieces. */
   readonly needsWholeReply: boolean
   /** Whether its requests may run in a transaction of the log that other sessions have begun. */

@@ -124,7 +124,7 @@ export async function withDifferingKeys(
   return { ...info, differing_keys: await ask('REPLCONF', 'VERIFY-KEYS', '').then(String, () => '') }
 }
 
-/** Redis, Valkey and earlier releases refuse the options that this file tries first. */
+/** Redis and Valkey refuse the options that this file tries first. */
 const ifRefused =
   <Reply>(otherwise: () => Promise<Reply>) =>
   (error: Error): Promise<Reply> =>

@@ -7,16 +7,6 @@ export const PROBLEM_TYPE = 'application/problem+json'
 
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']
 
-const CODES: Readonly<Record<number, string>> = {
-  401: 'unauthorized',
-  403: 'forbidden',
-  404: 'not_found',
-  405: 'method_not_allowed',
-  413: 'too_large',
-  415: 'unsupported_media_type',
-  503: 'unavailable',
-}
-
 export interface Problem {
   type: 'about:blank'
   /** The status as text. */
@@ -24,8 +14,6 @@ export interface Problem {
   status: number
   /** What is wrong with this request, and where. */
   detail: string
-  /** The same for clients that read `{"error":{"code","message"}}`, the form of the first release. */
-  error: { code: string; message: string }
 }
 
 export const problemSchema = {
@@ -37,7 +25,6 @@ export const problemSchema = {
     title: { type: 'string' },
     status: { type: 'integer' },
     detail: { type: 'string' },
-    error: { type: 'object', properties: { code: { type: 'string' }, message: { type: 'string' } } },
   },
 }
 
@@ -52,8 +39,7 @@ export class ProblemError extends Error {
 }
 
 export function problem(status: number, detail: string): Problem {
-  const error = { code: CODES[status] ?? (status < 500 ? 'bad_request' : 'internal'), message: detail }
-  return { type: 'about:blank', title: STATUS_CODES[status] ?? 'Error', status, detail, error }
+  return { type: 'about:blank', title: STATUS_CODES[status] ?? 'Error', status, detail }
 }
 
 export function sendProblem(reply: FastifyReply, status: number, detail: string): FastifyReply {

@@ -134,13 +134,6 @@ export const OF_A_DEPLOYMENT = {
     ),
     advisory: true,
   },
-  'proxy-outdated': {
-    ...warning(
-      'Proxies are too old to report',
-      'To finish the upgrade, restart the proxies with the new release, one by one.',
-    ),
-    advisory: true,
-  },
   'versions-differ': {
     severity: 'note',
     cause: 'The processes run different releases',

@@ -1,6 +1,6 @@
 /**
  * The conditions of one process as another reads them: from its INFO, or from the way in which it has failed
- * to answer. Redis, Valkey and earlier releases report none, so theirs are derived from their other fields.
+ * to answer. Redis and Valkey report none, so theirs are derived from their other fields.
  */
 import { lowerCase } from '../bytes/ascii.ts'
 import { numbered } from '../replication/numbered-fields.ts'

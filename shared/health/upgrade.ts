@@ -1,5 +1,5 @@
 /** An upgrade that is under way, and its next step in the order of docs/upgrading.md. */
-import { answerOf, type Observation, whereIn } from './observation.ts'
+import type { Observation } from './observation.ts'
 import type { Report } from './report.ts'
 import type { Roster } from './roster.ts'
 import { isPassive } from './site.ts'
@@ -17,12 +17,6 @@ export function* ofUpgrade(seen: Observation, report: Report, { members }: Roste
   const primary = isPassive(seen) ? [] : [report.primary]
   const stages = { replica: report.replicas, primary, sentinel: report.sentinels, proxy }
   yield* ofVersions(stages, 'holdfast failover')
-  const heard = seen.sentinels.flatMap(each => answerOf(each)?.proxies ?? []).map(whereIn)
-  const mute = proxy.filter(({ address, state }) => state === 'unknown' && heard.includes(address))
-  if (mute.length === 0) return
-  const names = mute.map(({ address }) => address).join(', ')
-  const facts = `Proxies of 0.4.0 or earlier serve, but do not report, so the state of ${names} is unknown.`
-  yield problem('proxy-outdated', null, facts)
 }
 
 /** @param stages in the order of the upgrade */

@@ -38,7 +38,7 @@ export function healthFields<Subject extends Examined>(codes: readonly Code[]): 
     rows<Subject, Finding & { severity: string }>({
       read: ({ checkup }) =>
         checkup.findings.map(each => ({ ...each, severity: ownSeverity(checkup, each) })),
-      // Earlier releases would take a note among the conditions for a warning.
+      // Notes have lines of their own, so that nobody takes one for a warning.
       line: ({ code, severity, detail, sparesWrites }, index) =>
         `health_${severity === 'note' ? 'note' : 'condition'}${index}:` +
         `code=${code},severity=${severity},detail=${plain(detail)}` +

@@ -5,7 +5,6 @@
 import { assumed, type Infer, listOf, optional, parsed, record, word } from '../replication/schema.ts'
 import { type JournalEntry, journalEntry, KINDS } from './entry.ts'
 import { fingerprint } from './fingerprint.ts'
-import { fromStored, toStored } from './stored-form.ts'
 
 export const KIND_MAX = 200
 export const TOPIC_MAX = 25
@@ -62,7 +61,7 @@ export class Journal {
   merge(values: readonly unknown[]): void {
     const taken: JournalEntry[] = []
     for (const entry of values.filter(journalEntry).map(fromStored)) {
-      const json = JSON.stringify(toStored(entry))
+      const json = JSON.stringify(entry)
       const [ours, theirs] = [this.held.get(entry.id), { entry, print: fingerprint(json) }]
       // An entry that could not take the webhook's mark would be sent for ever.
       const length = json.length - (entry.webhook ? `,"webhook":"${entry.webhook}"`.length : 0)
@@ -90,7 +89,7 @@ export class Journal {
 
   /** A request that hands these to another copy. */
   offer(entries: readonly JournalEntry[], prints: readonly string[] = []): string {
-    return this.write({ entries: entries.map(toStored), prints })
+    return this.write({ entries, prints })
   }
 
   /** Null for a text that is no request of this deployment. */
@@ -100,7 +99,7 @@ export class Journal {
     if (asked.digest !== undefined)
       return this.write(asked.digest === this.digest ? {} : { prints: [...this.prints()] })
     this.merge(asked.entries ?? [])
-    return this.write({ entries: this.withPrints(new Set(asked.prints)).map(toStored) })
+    return this.write({ entries: this.withPrints(new Set(asked.prints)) })
   }
 
   /** Yields requests, and takes the `answer` of another copy to each. */
@@ -142,4 +141,10 @@ export class Journal {
 /** Of `Journal.listing`; null if the text is none. */
 export function readListing(text: string): Pick<Message, 'digest' | 'entries'> | null {
   return parsed(text, message)
+}
+
+/** The files of 0.6.0 and 0.7.0 have the state `holds` for some conditions that began. */
+function fromStored(entry: JournalEntry): JournalEntry {
+  const { condition } = entry
+  return String(condition?.state) === 'holds' ? { ...entry, condition: { ...condition!, state: 'began' } } : entry
 }

@@ -32,8 +32,8 @@ const OF_A_DRAIN: readonly Code[] = [
   'link-down',
   'proxy-unready',
 ]
-/** These lie between two steps of the manual. */
-const BETWEEN_JOBS: readonly Code[] = ['not-a-member', 'proxy-outdated']
+/** This lies between two steps of the manual. */
+const BETWEEN_JOBS: readonly Code[] = ['not-a-member']
 
 export interface PlannedWork {
   /** The addresses of the drained members. */

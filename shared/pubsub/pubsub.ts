@@ -175,7 +175,7 @@ export class PubSub {
     const share = this.clients.shareOf(bytes, subscribers.size)
     for (const client of subscribers) {
       const { link } = client
-      if (link === null ? isCopy(kind) : !admits(client, link, kind)) continue
+      if (link === null ? isCopy(kind) : !admits(link, kind)) continue
       bytes[0] = client.resp3 ? PUSH : ARRAY
       if (share === null) this.clients.queue(client, bytes)
       else this.clients.queueShared(client, bytes, share)
@@ -187,16 +187,8 @@ function isCopy(kind: MessageKind): boolean {
   return kind === 'copy' || kind === 'unnumbered copy'
 }
 
-function admits(client: Client, link: ProxiedClient, kind: MessageKind): boolean {
-  if (link.isMirror) return kind === 'notification'
-  if (link.feed !== null) return link.feed.admits(kind)
-  if (isCopy(kind)) return false
-  // A proxy of release 0.6.0 closes a subscriber that is dismissed. It has missed a message, so it gets no
-  // later one.
-  const isLate = kind === 'stray' || kind === 'kept' || client.has(clientState.closeAfterReply)
-  if (!link.isRouted || !isLate) return true
-  link.dismiss()
-  return false
+function admits(link: ProxiedClient, kind: MessageKind): boolean {
+  return link.isMirror ? kind === 'notification' : link.feed.admits(kind)
 }
 
 const ARRAY = 0x2a

@@ -29,7 +29,7 @@ export type ProxyReport = (typeof PROXY_REPORTS)[number]
 const PROXY_LOGINS = ['current', 'old', 'refused'] as const
 export type ProxyLogin = (typeof PROXY_LOGINS)[number]
 
-/** The last argument of a report, as JSON, for a sentinel that `takesDetails`. */
+/** The last argument of a report, as JSON. */
 const proxyDetails = record({
   /** Each start of the process has another. */
   runId: word,
@@ -113,14 +113,14 @@ const briefing = record({
   version: count,
   /** False if the primary that it names may not have the deployment's data. */
   vouches: flag,
-  /** The primary that it names has last said that it leads its sync set. Releases up to 0.6 omit this. */
-  leads: optional(flag),
+  /** The primary that it names has last said that it leads its sync set. */
+  leads: flag,
   /** The record says so of this proxy. */
   drained: flag,
   /** All that it counts, at their present addresses. An unknown ID is ''. */
   sentinels: listOf(record({ host: word, port, id: word })),
   site: optional(siteBriefing),
-  /** Release 0.5.0 refuses a report that has them. */
+  /** Only proxies of 0.7.0 read it, and send no details without it. */
   takesDetails: optional(flag),
 })
 export interface Briefing extends Infer<typeof briefing> {}

@@ -1,10 +1,5 @@
 /** What a proxy and a server agree on for subscribers; docs/internals/proxy.md describes the conversation. */
 
-/** The first version of the protocol that has these. */
-export const MARKS_VERSION = 2
-/** The first in which a cluster has them, and logs its messages. */
-export const SHARD_MARKS_VERSION = 4
-
 /** How the lines begin that a server puts between replies and messages. */
 export const NOTES = {
   /** A mark follows, or nothing if the client's place has no name. */

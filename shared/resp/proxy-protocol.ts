@@ -1,14 +1,12 @@
 /** What a proxy and a server agree on; docs/internals/proxy.md describes the conversation. */
 
-/** Each side names its version, and uses only what the other has too. Release 0.4.0 names none, and is 1. */
+/** Each side names its version, and refuses an earlier one. */
 export const PROXY_VERSION = 4
 
 /** The largest reply that a primary records, and that a proxy holds back until it is complete. Bytes. */
 export const RECORDED_REPLY_MAX: number = 32 << 20
-/** The most bytes of large replies in the answer to PROXY ATTACH, for a proxy of that version. */
-export function recoveredBytesMax(version: number): number {
-  return version === 1 ? 1_000_000 : 2 * RECORDED_REPLY_MAX
-}
+/** The most bytes of large replies in the answer to PROXY ATTACH. */
+export const RECOVERED_BYTES_MAX: number = 2 * RECORDED_REPLY_MAX
 
 /** The length of a session's secret. */
 export const SECRET_CHARS = 32
@@ -48,15 +46,15 @@ export interface Attachment {
   /** The history and offset of its last write that was answered without a quorum; '' and 0 for none. */
   readonly wroteIn: string
   readonly wroteTo: number
-  /** The version of the session's last server, which may have run the requests in doubt. */
-  readonly lastVersion?: number | undefined
+  /** Only servers of 0.7.0 read it. Without it they would never repeat a PUBLISH in a cluster. */
+  readonly lastVersion: number
   /** The number of requests whose replies the proxy has. */
   readonly answered: number
   /** The commands that may have run since, in lower case, each with the number of its last request. */
   readonly doubts: Readonly<Record<string, number>>
 }
 
-/** The error for a circuit while too many are on trunks without any login. Release 0.5.0 tries again. */
+/** The error for a circuit while too many are on trunks without any login. */
 export const CROWDED = 'TRYAGAIN Nobody has logged in on this trunk'
 
 /** Among `doubts`: any command. */
@@ -69,9 +67,8 @@ export const FAREWELL = '@holdfast-proxy moved\r\n'
 export const WANTS_ACK = '@ack\r\n'
 /** Begins a line with `<wroteIn>:<wroteTo>`. The first is left out if it is as before. */
 export const WROTE = '@wrote '
-/** From that version: the replies between this line and the next `WROTE` may be those of such writes. */
+/** The replies between this line and the next `WROTE` may be those of such writes. */
 export const MAY_WRITE = '@w\r\n'
-export const MAY_WRITE_VERSION = 3
 /** Begins a line that is no reply. It has the IDs after which a blocked XREAD reads, `$` resolved. */
 export const READS_AFTER = '@after '
 /** After these commands a server's bytes may not be RESP, so that such a line could not be found. */

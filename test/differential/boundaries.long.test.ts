@@ -138,11 +138,9 @@ describe.skipIf(!hasOracles)('boundaries', () => {
     }
   })
 
-  test('all peers and release 0.4.0 follow one primary, through a full sync and RESTORE', async () => {
-    const built = execFileSync(join(import.meta.dirname, '../released/build-last.sh'), ['44e9611d'])
-    const program = join(String(built).trim(), 'dist/server/main.js')
+  test('all peers follow one primary, through a full sync and RESTORE', async () => {
     const [ours, source] = [await startHoldfast({ args }), await startServer('redis')]
-    const replicas = [await startHoldfast({ args, program })]
+    const replicas = [await startHoldfast({ args })]
     for (const maker of ['redis', ...oracles] as const) replicas.push(await startServer(maker, { args }))
     await fill(ours, 'redis', 'roomy')
     await fill(source, 'redis', 'roomy')

@@ -224,20 +224,6 @@ test('a webhook that fails is a condition, and one that is slow gets each event 
   await it.must('status')
 })
 
-test('proxies that subscribe like those of 0.4.0, and do not report, are not down', async () => {
-  using it = await Hosts.founded()
-  const { members } = JSON.parse((await it.run('status --json')).stdout).deployments[0]
-  expect(members.at(-1).url).toBe('redis://10.0.3.2:16379')
-  for (const host of it.hosts) await unit(host, 'proxy').stop('SIGTERM')
-  const old = it.hosts.map(host => it.client(host, 26379))
-  for (const client of old) client.ask('SUBSCRIBE +switch-master +promoted-slave +reboot')
-  expect(await it.news()).toEqual([])
-  expect((await it.run('status')).stdout).toMatch(
-    /1 problem$.*^warning: Proxies of 0.4.0.*restart the proxies/ms,
-  )
-  for (const client of old) client.close()
-  expect(await it.news()).toEqual(['critical no-proxy'])
-})
 
 test('a test tells whether the receiver has taken it', async () => {
   using it = await Hosts.founded()

@@ -1,7 +1,7 @@
 /**
  * The INFO of a server or sentinel, as types. The tools and the pods know the names of its fields only here.
  *
- * Redis, Valkey and earlier releases tell only a part, and so does a reply with some sections. A section that
+ * Redis and Valkey tell only a part, and so does a reply with some sections. A section that
  * is missing is null. A missing figure is NaN, so every comparison with it is false, unless its absence means
  * that there is nothing to count.
  */
@@ -205,7 +205,6 @@ function siteIn(f: Fields) {
 function backupIn(f: Fields) {
   return {
     location: f.backup_location!,
-    /** Releases up to 0.3.0 do not name it. */
     folder: f.backup_history,
     timeline: f.backup_timeline,
     isWorking: f.backup_status === 'ok',

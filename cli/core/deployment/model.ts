@@ -43,7 +43,7 @@ interface Process<K extends Kind, Answer> extends Contact<K>, Heard<Answer> {
   readonly record: DeploymentRecord | null
   /** The `id` that it has, or would get, in the member record. */
   readonly memberId?: string | undefined
-  /** It is Redis, Valkey or an earlier release, and can have no record. */
+  /** It is Redis or Valkey, and can have no record. */
   readonly isOutdated?: boolean
   /** Where it has answered. */
   readonly ip?: string | undefined

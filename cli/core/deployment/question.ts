@@ -1,4 +1,4 @@
-/** What one process says of itself and of the others. Redis, Valkey and earlier releases tell only a part. */
+/** What one process says of itself and of the others. Redis and Valkey tell only a part. */
 import { NodeFlag } from '../../../server/cluster/cluster-node.ts'
 import { CorruptNodesFile, parseNodesFile } from '../../../server/cluster/nodes-file.ts'
 import { withDifferingKeys } from '../../../shared/control/examine.ts'

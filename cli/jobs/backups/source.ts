@@ -234,12 +234,6 @@ function folderIn(directory: string): string | undefined {
   return parseState(readChecked(resolve(directory, STATE_FILE))?.text ?? '')?.folder
 }
 
-/** Releases up to 0.3.0 do not name it. */
-async function folderOf(session: Session, info: Info): Promise<string> {
-  if (info.backup?.folder !== undefined) return info.backup.folder
-  return info.isCluster ? String(await session.request(['CLUSTER', 'MYSHARDID'])) : UNSHARDED
-}
-
 /** A server on another machine does not get to name our files of secrets. */
 async function ask(session: Session): Promise<Told> {
   const { location } = (await session.info('persistence')).backup ?? {}
@@ -261,7 +255,7 @@ async function ask(session: Session): Promise<Told> {
     hasSwitched: (info.site?.epoch ?? 0) > 1,
     completeMs: (lag !== null && restorableMs) || undefined,
     site: await askTerms(session, info),
-    folder: await folderOf(session, info),
+    folder: info.backup?.folder ?? UNSHARDED,
     heads: timeline === undefined ? [] : [{ timeline, timeMs: restorableMs }],
   }
 }

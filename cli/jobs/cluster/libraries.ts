@@ -36,7 +36,7 @@ export async function copyFunctions(op: Operation, from: ClusterNode, to: Cluste
   )
 }
 
-/** Nodes before release 0.7.0 tell only how many they have. */
+/** Redis and Valkey tell only how many they have. */
 export function libraryProblems({ shards }: Cluster): Problem[] {
   const primaries = shards.filter(hasSlots).map(({ primary }) => primary)
   for (const field of ['librariesDigest', 'libraries'] as const) {

@@ -9,20 +9,18 @@ import { hasSlots, idsOf, infoOf, shardWith } from './nodes.ts'
 import type { Move } from './plan.ts'
 import { type Planner, planOf, type Weights } from './reshard.ts'
 
-type Step = [cursor: string, keys: number, bytes: number, big: unknown, prefixes: unknown, slots?: number[][]]
+type Step = [cursor: string, keys: number, bytes: number, big: unknown, prefixes: unknown, slots: number[][]]
 
 /** The bytes of the keys and values in each slot. */
 export async function measureSlots(op: Operation, { shards }: Cluster): Promise<Float64Array> {
   const sizes = new Float64Array(SLOT_COUNT)
   const measure = async (node: ClusterNode, owned: ReadonlySet<number>): Promise<void> => {
-    const tooOld = new Mistake(`${node.where} cannot measure its slots; that needs Holdfast 0.7.0 or later.`)
     if (node.answer instanceof Mistake) throw node.answer
-    if (!infoOf(node).isOurs) throw tooOld
+    if (!infoOf(node).isOurs) throw new Mistake(`${node.where} is Redis or Valkey, and cannot measure its slots.`)
     for (const { db } of infoOf(node).databases) {
       let cursor = '0'
       do {
         const [next, , , , , slots] = await op.ask<Step>(node, 'MEMORY', 'SCAN', db, cursor)
-        if (slots === undefined) throw tooOld
         for (const [slot, more] of slots) if (owned.has(Number(slot))) sizes[Number(slot)]! += Number(more)
         cursor = next
       } while (cursor !== '0')

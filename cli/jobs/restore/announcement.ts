@@ -1,7 +1,7 @@
 /**
  * Tells the primaries that a restore begins and has ended (server/commands/replication/replconf-restore.ts).
  * Their backups then keep the state before it, and the same command finds its plan after an interruption.
- * Redis, Valkey and release 0.3.0 answer with an error, and are restored without that.
+ * Redis and Valkey answer with an error, and are restored without that.
  */
 import { hash } from 'node:crypto'
 import { Declined } from '../../core/connect/questioner.ts'

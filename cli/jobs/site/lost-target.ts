@@ -56,7 +56,7 @@ export class LostTarget {
     const error = errorIn(reply)
     if (error === null) return
     this.isSite = typeof info !== 'string' || readInfo(info).site !== null
-    const why = /^ERR unknown/i.test(error) ? 'it runs an earlier release' : error.replace(/^ERR /, '')
+    const why = /^ERR unknown/i.test(error) ? 'it is Redis or Valkey' : error.replace(/^ERR /, '')
     if (this.isSite)
       this.doubt = sentence(`${this.connection.where} cannot tell which keys have changed: ${why}`)
   }

@@ -81,17 +81,7 @@ function joined(servers: readonly Server[], told: readonly MemberOutcome[]): Mem
     .slice(1)
     .flatMap(({ info }) => info?.replicas.map(addressText) ?? [])
     .filter(address => !all.some(each => each.address === address))
-  const overlooked = told.length === 0 || told.some(each => each.isStandby) ? [] : standbysOf(servers[0]!)
-  return [...all, ...chained.map(address => absent(address, 'it follows a replica')), ...overlooked]
-}
-
-/** A primary of release 0.5.0 leaves them out. */
-function standbysOf(primary: Server): MemberOutcome[] {
-  const standby = primary.info?.site?.pair?.standby
-  return (standby ? membersOf(standby, 'server') : []).map(({ host, port }) => ({
-    ...absent(addressText({ host, port }), "the primary's release does not compare a standby"),
-    isStandby: true,
-  }))
+  return [...all, ...chained.map(address => absent(address, 'it follows a replica'))]
 }
 
 function absent(address: string, reason: string): MemberOutcome {

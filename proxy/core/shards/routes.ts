@@ -39,8 +39,7 @@ export class Routes {
   /** Null if a server will refuse the request for its form, or has a command that is newer than the table. */
   find(args: Args): CommandEntry | null {
     const entry = this.table!.find(args)?.resolve(args)
-    // Release 0.6.0 knows no conditions, but any EXEC ends a transaction.
-    return entry?.takes(args.argc) || entry?.name === 'exec' ? entry : null
+    return entry?.takes(args.argc) ? entry : null
   }
 }
 

@@ -18,7 +18,7 @@ export const sentinelProxies = command<SentinelContext>({
     const master = sentinel.state.masters.get(args.text(2))
     if (master === undefined) return ctx.answer(NO_SUCH_MASTER)
     ctx.answer(
-      proxiesOf(sentinel.state, master, sentinel.now(), sentinel.hasOldProxies).map(row => ({
+      proxiesOf(sentinel.state, master, sentinel.now()).map(row => ({
         fields: proxyFields(row),
       })),
     )

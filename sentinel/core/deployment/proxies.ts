@@ -23,7 +23,7 @@ const PROXIES_MAX = 4096
 interface ProxyRow {
   readonly host: string
   readonly port: number
-  readonly state: 'ok' | 'unready' | 'drained' | 'down' | 'unknown'
+  readonly state: 'ok' | 'unready' | 'drained' | 'down'
   readonly isListed: boolean
   readonly details: ProxyDetails | undefined
   readonly login: ProxyLogin | undefined
@@ -75,11 +75,8 @@ export function markListedProxies(state: SentinelState, master: Master): void {
   }
 }
 
-/**
- * The listed ones first.
- * @param hasOld proxies are connected that do not report, so any that has never reported may be running
- */
-export function proxiesOf(state: SentinelState, master: Master, now: number, hasOld = false): ProxyRow[] {
+/** The listed ones first. */
+export function proxiesOf(state: SentinelState, master: Master, now: number): ProxyRow[] {
   const heard = [...master.proxies.values()].filter(
     ({ heardAt, wasListed }) => now - heardAt <= (wasListed ? DOWN_MS : KEPT_MS),
   )
@@ -96,11 +93,10 @@ export function proxiesOf(state: SentinelState, master: Master, now: number, has
     ...entries.map(({ host, port, drained }): ProxyRow => {
       const proxy = heard.findLast(each => samePlace(state, each, { host, port }))
       const last = proxy ?? master.proxies.values().find(each => samePlace(state, each, { host, port }))
-      const isMute = hasOld && last === undefined
       return {
         host,
         port,
-        state: isMute ? 'unknown' : stateOf(proxy, drained),
+        state: stateOf(proxy, drained),
         isListed: true,
         details: detailsOf(proxy),
         login: proxy?.login(),

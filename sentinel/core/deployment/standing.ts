@@ -149,7 +149,7 @@ export function isImpostor(state: SentinelState, master: Master, server: Instanc
   return isLater(record, deployment.record) && entryOf(state, master, server) === undefined
 }
 
-/** A server of an earlier release shows no record. It is known by its member ID or its history. */
+/** Redis and Valkey show no record. Such a server is known by its member ID or its history. */
 function isUnrelated(master: Master, { lineage, memberId }: Instance): boolean {
   if (memberId !== '' && master.record!.members.some(({ id }) => id === memberId)) return false
   const holders = serversOf(master).filter(

@@ -1,6 +1,6 @@
 /*
  * Whose hellos and candidacies count. If the record lists sentinels, theirs only. Otherwise everybody's whose
- * badge (hello.ts) does not show another deployment: Redis's sentinels and earlier releases have none.
+ * badge (hello.ts) does not show another deployment: the sentinels of Redis and Valkey have none.
  */
 import type { Step } from '../context.ts'
 import type { Badge, Hello } from '../hellos/hello.ts'

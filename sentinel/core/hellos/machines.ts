@@ -1,7 +1,6 @@
 /*
  * Sentinels tell each other their machines, and those of their peers and replicas, so that one that restarts
- * learns again where a dead member was. This goes in a second badge, in the place of the record, where
- * release 0.5.0 passes over it in silence. Release 0.6.0 reads each entry up to the machine, before the zone.
+ * learns again where a dead member was. This goes in a second badge, in the place of the record.
  */
 import { listOf, optional, parsed, text, tuple, word } from '../../../shared/replication/schema.ts'
 import type { Instance, Master, SentinelState } from '../types.ts'

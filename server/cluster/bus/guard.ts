@@ -5,8 +5,8 @@
  * - The dialler has signed our challenge with a password that we have too.
  * - It names a node that we know, and that node repeats the challenge on our own link to it. So nodes stay
  *   together while their passwords differ.
- * - It names a node that has answered on our own link without `HoldfastFlag.guarded`: Redis, Valkey, an
- *   earlier release, or a node without a password.
+ * - It names a node that has answered on our own link without `HoldfastFlag.guarded`: Redis, Valkey, or a
+ *   node without a password.
  *
  * Our own links need no check: their addresses come from nodes.conf, an operator or an admitted peer.
  */

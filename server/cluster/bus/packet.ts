@@ -58,7 +58,7 @@ export const HoldfastFlag = {
 
 /** What a header says of the sender's registers (`core/ownership/registers.ts`). */
 export const Digest = {
-  /** It has none: it is Redis, Valkey, or an earlier release. */
+  /** It has none: it is Redis or Valkey. */
   none: 0,
   /** It does not use them, because it has heard such a node. */
   mixed: 1,
@@ -90,7 +90,7 @@ export interface Header {
   /** Null if the sender is not Holdfast. */
   readonly holdfastFlags: number | null
   readonly digest: number
-  /** The time at the sender. Redis, Valkey and releases up to 0.6.0 do not tell it. */
+  /** The time at the sender. Redis and Valkey do not tell it. */
   readonly wallMs?: number | undefined
 }
 

@@ -136,7 +136,7 @@ export class BusMessages implements ClusterMessages {
   /** Another primary says that a message of its shard, so long ago, may not have reached this node. */
   missed(ageMs: number): void {
     this.doubtedUs[0] = Math.max(this.doubtedUs[0]!, this.nowUs - 1000 * ageMs)
-    for (const { link } of this.server.clients.byId.values()) link?.feed?.checkBus()
+    for (const { link } of this.server.clients.byId.values()) link?.feed.checkBus()
   }
 
   cron(): void {
@@ -144,7 +144,7 @@ export class BusMessages implements ClusterMessages {
     this.uncommitted.release()
     this.outbox.cron()
     this.inbox.cron()
-    // Redis, Valkey and release 0.6.0 would not say that a message has crossed.
+    // Redis and Valkey would not say that a message has crossed.
     if (state.voters().some(({ claim }) => claim !== null && claim.wallMs === undefined))
       this.doubtedUs[0] = this.nowUs
     if (!this.hasLinkChanged()) return
@@ -152,8 +152,7 @@ export class BusMessages implements ClusterMessages {
     for (const client of clients.byId.values()) {
       const { link } = client
       if (link === null || link.isMirror || client.subscriptions() === 0) continue
-      if (link.feed === null) link.dismiss()
-      else if (confirmation.commit.rule?.applies(client)) link.feed.checkBus()
+      if (confirmation.commit.rule?.applies(client)) link.feed.checkBus()
       else link.feed.break('another primary may have failed with a message that no replica has')
     }
   }

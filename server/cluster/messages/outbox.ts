@@ -47,7 +47,7 @@ export class Outbox {
     this.uncommitted = new CommitQueue(engine)
   }
 
-  /** The primary of slot 0, unless it is known to be Redis, Valkey or release 0.6.0, which have no inbox. */
+  /** The primary of slot 0, unless it is known to be Redis or Valkey, which have no inbox. */
   private get home(): GossipNode | null {
     const owner = this.cluster.topology.owner(0)
     return owner?.claim && owner.claim.wallMs === undefined ? null : owner

@@ -120,8 +120,6 @@ export class SlotMigrations {
     const { cluster } = this.parts
     const { topology } = cluster
     if (!topology.myself.isPrimary) return 'ERR Slot migration can only be used on primary nodes.'
-    const old = cluster.hasSyncSet && topology.myself.replicas.find(({ digest }) => digest === Digest.none)
-    if (old) return `ERR The replica ${old.id} runs an earlier release, and would not know of the migration.`
     const open = slots.find(slot => topology.migrating.has(slot) || topology.importing.has(slot))
     if (open !== undefined) return `ERR Slot ${open} was opened with CLUSTER SETSLOT.`
     const rivals = this.running.filter(job => !job.isOver && !(job.operation === 'IMPORT' && job.isCommitted))

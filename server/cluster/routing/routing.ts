@@ -46,8 +46,7 @@ function redirectMisplaced({ server, keyWaits }: Engine, router: SlotRouter): vo
     for (const client of subscribers) {
       // A client of a proxy would not know to subscribe again.
       if (client.link !== null) {
-        if (client.link.feed === null) client.link.dismiss()
-        else if (hasMoved) client.link.feed.break("a shard channel's slot has moved")
+        if (hasMoved) client.link.feed.break("a shard channel's slot has moved")
         continue
       }
       pubsub.sunsubscribe(client, channel)

@@ -7,12 +7,11 @@ import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { SHARD_MARKS_VERSION } from '../../../shared/resp/proxy-messages.ts'
 import {
   ANY_COMMAND,
   type Attachment,
   PROXY_VERSION,
-  recoveredBytesMax,
+  RECOVERED_BYTES_MAX,
   SECRET_CHARS,
 } from '../../../shared/resp/proxy-protocol.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
@@ -29,8 +28,6 @@ const ATTACHMENT_MAX = 16_384
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
 const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
-/** In release 0.6.0. */
-const UNLOGGED_IN_CLUSTER = /^s?publish$/
 
 export function runProxy(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
@@ -75,7 +72,7 @@ function forget({ node, reply }: NodeContext, secrets: string): void {
 
 function readAttachment(text: string): Attachment | null {
   try {
-    const wish: Attachment = { version: 1, clientId: 0, tag: 0, wroteIn: '', wroteTo: 0, ...JSON.parse(text) }
+    const wish: Attachment = JSON.parse(text)
     const names = Object.values(wish.names).flatMap(list => list.map(name => name))
     const texts = [
       wish.secret,
@@ -95,7 +92,6 @@ function readAttachment(text: string): Attachment | null {
       wish.attempt,
       wish.answered,
       wish.loginAgeMs ?? 0,
-      wish.lastVersion ?? 0,
       ...Object.values(wish.doubts),
     ]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
@@ -107,6 +103,7 @@ function readAttachment(text: string): Attachment | null {
 function refusal({ client, host, node, server }: NodeContext, wish: Attachment): string | null {
   const { store } = server
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
+  if (wish.version < PROXY_VERSION) return 'DENIED This proxy is older than Holdfast 0.7.0: upgrade it'
   if (server.inCluster && wish.shard === undefined)
     return "DENIED This server is a node of a cluster: start the proxy with 'shards' in place of 'sentinels'"
   if (wish.shard !== node.cluster?.state.myself.shardId) return 'TRYAGAIN It belongs to another shard'
@@ -207,14 +204,12 @@ function recover(
   const wasRecorded = setId !== '' && tokenSet === setId && hasDoubts(wish)
   const entry = wasRecorded ? entries.get(id) : undefined
   const isKnown = entry !== undefined || (wasRecorded && completeFrom <= Number(tokenOffset))
-  const replies = entry?.after(wish.answered, largeReplies(server.sessionTable, id, wish)) ?? []
+  const replies = entry?.after(wish.answered, largeReplies(server.sessionTable, id)) ?? []
   const settled = wish.answered + replies.length
   const isHarmless = ([name, last]: [string, number]): boolean => {
     const [container, sub = ''] = name.split('|')
     const found = commands.find(Args.of(container!))
     if (last <= settled) return true
-    if (server.inCluster && (wish.lastVersion ?? 0) < SHARD_MARKS_VERSION && UNLOGGED_IN_CLUSTER.test(name))
-      return false
     return found === null
       ? name !== ANY_COMMAND && isKnown
       : mayRepeat(found.subcommands?.get(sub) ?? found, isKnown)
@@ -226,10 +221,9 @@ function recover(
 function largeReplies(
   { parts }: SessionTable,
   id: string,
-  { version }: Attachment,
 ): (n: number) => Uint8Array | null {
   const byNumber = parts.of(id)
-  let room = recoveredBytesMax(version)
+  let room = RECOVERED_BYTES_MAX
   return number => {
     const own = byNumber.get(number) ?? []
     const recipe = own.pop()

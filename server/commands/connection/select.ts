@@ -38,8 +38,8 @@ function refusalInCluster({ client, node, server }: NodeContext): string | null 
   const isPrimaryForeign = node.cluster?.state.myself.primary?.claim?.holdfastFlags === null
   if (client.has(clientState.master)) return isPrimaryForeign ? NOT_IN_CLUSTER : null
   if (!client.has(clientState.knowsDatabases)) return NOT_IN_CLUSTER
-  for (const { knowsDatabases, name, rdbOnly } of node.replication.primary.peers)
-    if (!knowsDatabases && !rdbOnly) return `${NOT_IN_CLUSTER} until the replica ${name} is upgraded`
+  for (const { isHoldfast, name, rdbOnly } of node.replication.primary.peers)
+    if (!isHoldfast && !rdbOnly) return `${NOT_IN_CLUSTER} until the replica ${name} is upgraded`
   return null
 }
 

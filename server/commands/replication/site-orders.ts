@@ -48,7 +48,7 @@ function olderMember({ node }: NodeContext): string | null {
   const peer = node.replication.primary.peers.values().find(each => each.knowsQuorum && each.memberId === '')
   return peer === undefined
     ? null
-    : `ERR the replica ${peer.name} is of an earlier release, or has no deployment-id`
+    : `ERR the replica ${peer.name} is Redis or Valkey, or has no deployment-id`
 }
 
 /** See server/site/greetings.ts. */

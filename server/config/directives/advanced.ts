@@ -287,12 +287,6 @@ export const holdfast = [
     about: 'whether a replica that could not apply a command accepts REPLICAOF NO ONE',
   }),
   directive({
-    name: 'io-uring',
-    kind: oneOf(['auto', 'yes', 'no']),
-    default: 'auto',
-    ignored: 'the event loop is as fast with epoll',
-  }),
-  directive({
     name: 'warm-up',
     kind: bool(),
     default: 'yes',

@@ -36,12 +36,11 @@ export class Backpressure {
 
   /** After a read: the client's requests that have not run take so many bytes more. */
   inputChanged(client: Client, growth: number): void {
-    const { buffers, slowWork } = this.server
+    const { buffers } = this.server
     buffers.weigh(client)
     this.budget.inputChanged(client, growth < 0)
     if (growth < 0 || client.has(clientState.blocked) || this.throttle.inputGrown(client)) return
     if (client.has(clientState.postponed)) this.postponed.grown(client)
-    else slowWork.receives(client.parser.heldBytes())
   }
 
   /** After the replies of a turn have left. */

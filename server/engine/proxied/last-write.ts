@@ -7,7 +7,7 @@ import { digits } from '../../../shared/bytes/integer.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { type Client, clientState } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
-import { MAY_WRITE, MAY_WRITE_VERSION, REPLICATES, WROTE } from '../../../shared/resp/proxy-protocol.ts'
+import { MAY_WRITE, REPLICATES, WROTE } from '../../../shared/resp/proxy-protocol.ts'
 import type { ProxyLinks } from './proxy-links.ts'
 import { isAtWork, MAY_LOG } from './recorder.ts'
 
@@ -30,13 +30,11 @@ export class LastWrite {
   private isUnlogged = false
   private readonly links: ProxyLinks
   private readonly client: Client
-  private readonly mayAnnounce: boolean
 
-  constructor(links: ProxyLinks, client: Client, inherited: number, version: number) {
+  constructor(links: ProxyLinks, client: Client, inherited: number) {
     this.links = links
     this.client = client
     this.offset = inherited
-    this.mayAnnounce = version >= MAY_WRITE_VERSION
   }
 
   private get isConfirmed(): boolean {
@@ -49,7 +47,7 @@ export class LastWrite {
     if (this.isConfirmed) return false
     // This command may change how the client's writes are confirmed.
     this.advance()
-    if (!this.mayAnnounce || !mayWrite(entry)) return false
+    if (!mayWrite(entry)) return false
     const { replicationLog, reply } = this.links.server
     this.isUnlogged ||= !replicationLog.active
     if (this.isAnnounced) return false

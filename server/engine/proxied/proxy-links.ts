@@ -25,8 +25,6 @@ interface Reign {
   historyId(): string
   /** That of the history before, if a handover has lost nothing of it; otherwise ''. */
   inheritedId(): string
-  /** Whether a replica of release 0.4.0 follows, which knows only the replies in trailers. */
-  hasOlderReplica(): boolean
 }
 
 interface Link extends ProxiedClient, OpenSession {
@@ -41,8 +39,6 @@ export class ProxyLinks {
   /** Set by `createNode`. */
   reign!: Reign
   running: RunningRequest = new RunningRequest(new Float64Array(3))
-  /** See `Reign`; as of the last `cron`. */
-  hasOlderReplica = false
   readonly ctx: ServerContext
   readonly server: Server
   readonly propagation: Propagation
@@ -56,8 +52,6 @@ export class ProxyLinks {
   readonly killed: Set<string> = new Set()
   private announcedIn = ''
   private checkedIn = ''
-  /** The replicas that have been told the number of the last message. */
-  private readonly numberedFor = new WeakSet<object>()
   /** When `cron` last let the links tidy up, and the end of the log then. */
   private tidiedAt = 0
   private tidiedTo = 0
@@ -79,11 +73,9 @@ export class ProxyLinks {
     const { busy, keyspace, replicationLog } = this.server
     const setId = this.reign.setId()
     if (busy !== null) return
-    this.hasOlderReplica = setId !== '' && this.reign.hasOlderReplica()
     this.feeds.cron()
     this.keptLogins.cron(this.open, this.killed)
     if (this.feeds.subscribers.size > 0) this.numberMessages()
-    if (this.server.inCluster) this.repeatNumber()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
@@ -140,14 +132,6 @@ export class ProxyLinks {
   /** Makes all readers of the log count the messages, if they do not yet. */
   numberMessages(): void {
     if (this.server.messageLog.last === 0 && logsMessages(this.server)) this.logAlone(NO_SESSION)
-  }
-
-  /** A replica may have been upgraded from release 0.6.0, which has not counted the messages of a cluster. */
-  private repeatNumber(): void {
-    const { confirmation, messageLog } = this.server
-    const fresh = [...confirmation.replicas].filter(each => !this.numberedFor.has(each))
-    if (fresh.length > 0 && messageLog.last !== 0 && logsMessages(this.server) && this.logAlone(NO_SESSION))
-      for (const each of fresh) this.numberedFor.add(each)
   }
 
   /** Numbers begin at random, so that a mark from before a break fits none of them. */

@@ -24,7 +24,6 @@ const { admin, no_mandatory_keys: isScript, noscript, readonly } = flagBit
 export const MAY_LOG: number = flagBit.write | flagBit.may_replicate | flagBit.no_mandatory_keys
 /** From this size a reply goes to the spool, instead of into the trailer. */
 const LARGE = 256
-const LARGE_FOR_OLDER = 64_001
 /** The most that is kept of one read's reply, and of all. A write waits until the proxy has the others. */
 const READ_MAX = 64_000
 const READS_MAX = 2 << 20
@@ -45,8 +44,6 @@ export class Recorder implements ReplyTap {
   private readonly server: Server
   private readonly client: Client
   private readonly id: string
-  /** False behind a proxy of release 0.4.0, which acknowledges only with further requests. */
-  private readonly canWait: boolean
   /** Those that are neither logged nor acknowledged. */
   private readonly replies = new Replies()
   private readonly spool: Spool
@@ -59,7 +56,6 @@ export class Recorder implements ReplyTap {
   private readBytes = 0
   /** The bytes so far of the reply that is being made, which end the spool. */
   private size = BETWEEN
-  private large = LARGE
   /** Where the next part of that reply begins in the server's writer. */
   private from = 0
   /** The end of the log when the batch began, -1 without one; and after its last write. */
@@ -69,9 +65,8 @@ export class Recorder implements ReplyTap {
   private lastWrite = 0
   private sizeToLog = 0
 
-  constructor(links: ProxyLinks, client: Client, id: string, answered: number, canWait: boolean) {
+  constructor(links: ProxyLinks, client: Client, id: string, answered: number) {
     this.acked = this.tried = answered
-    this.canWait = canWait
     this.links = links
     this.server = links.server
     this.client = client
@@ -117,7 +112,6 @@ export class Recorder implements ReplyTap {
     assert(this.size === BETWEEN, 'requests follow each other')
     if (this.batchAt < 0) this.replies.trim(this.acked)
     this.size = 0
-    this.large = this.links.hasOlderReplica ? LARGE_FOR_OLDER : LARGE
     this.beginPart()
   }
 
@@ -135,7 +129,7 @@ export class Recorder implements ReplyTap {
 
   /** See `ProxiedClient`. */
   ran(entry: CommandEntry, args: Args, size: number): void {
-    if (size >= this.large && size <= RECORDED_REPLY_MAX && this.size >= 0 && SOURCES.has(entry.name))
+    if (size >= LARGE && size <= RECORDED_REPLY_MAX && this.size >= 0 && SOURCES.has(entry.name))
       this.noteSources(entry, args, size)
     if (this.links.ctx.dirty > 0 && this.batchAt >= 0) this.spool.precede(this.replies.last + 1)
   }
@@ -174,7 +168,7 @@ export class Recorder implements ReplyTap {
     const { clients, reply } = this.server
     const size = reply.pos - this.from
     const isAtHand = this.size === 0 && reply.tap === this && !client.has(blocked | postponed | replying)
-    if (isAtHand && size > 0 && size < this.large) {
+    if (isAtHand && size > 0 && size < LARGE) {
       reply.tap = null
       this.replies.add(reply.buf, this.from, size)
       return this.count(0)
@@ -195,7 +189,7 @@ export class Recorder implements ReplyTap {
   private add(buf: Uint8Array, from: number, to: number): void {
     if (this.size < 0 || to <= from) return
     const size = this.size + to - from
-    if (size >= this.large && !this.keeps(size, this.mayWrite)) return this.omit()
+    if (size >= LARGE && !this.keeps(size, this.mayWrite)) return this.omit()
     this.spool.bytes.append(buf, from, to)
     this.size = size
   }
@@ -204,7 +198,7 @@ export class Recorder implements ReplyTap {
     if (isOfWrite) return size <= RECORDED_REPLY_MAX
     const { budget, spooled } = this.server.buffers
     const isMuch = this.readBytes > READS_MAX || (budget > 0 && spooled > budget * SPOOLED_SHARE)
-    if (this.canWait && (isMuch || this.replies.last - this.tried > READS_IN_A_ROW)) return false
+    if (isMuch || this.replies.last - this.tried > READS_IN_A_ROW) return false
     return size <= READ_MAX && this.spool.bytes.length <= READS_MAX
   }
 
@@ -214,7 +208,7 @@ export class Recorder implements ReplyTap {
     this.size = OMITTED
   }
 
-  /** Whether the running request has. */
+  /** Whether the running request has added to the log. */
   private get hasWritten(): boolean {
     return this.batchAt >= 0 && this.server.replicationLog.end !== this.wroteTo
   }
@@ -222,14 +216,14 @@ export class Recorder implements ReplyTap {
   /** For a reply that has gone through the spool. */
   private complete(isWhole: boolean): void {
     const { bytes } = this.spool
-    if (!isWhole || this.size === 0 || (this.size >= this.large && !this.keeps(this.size, this.hasWritten)))
+    if (!isWhole || this.size === 0 || (this.size >= LARGE && !this.keeps(this.size, this.hasWritten)))
       this.omit()
     const { replies, size } = this
-    const isSmall = size > 0 && size < this.large
+    const isSmall = size > 0 && size < LARGE
     replies.add(bytes.buf, bytes.end - size, isSmall ? size : MISSING)
     if (isSmall) bytes.dropLast(size)
     if (size === OMITTED) this.omitted = replies.last
-    this.count(size < this.large ? 0 : size)
+    this.count(size < LARGE ? 0 : size)
   }
 
   /** The request has its place in `replies`, and so many bytes of its reply stay in the spool. */

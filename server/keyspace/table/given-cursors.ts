@@ -5,7 +5,7 @@
  */
 import type { Random } from '../../../shared/ports/random.ts'
 
-/** Above the cursors of Redis and of earlier releases; and with room for a table of 500 million. */
+/** Above the cursors of Redis and Valkey, and with room for a table of 500 million. */
 const ORIGIN_MIN = 2 ** 28
 const ORIGIN_MAX = 2 ** 31 - 2 ** 26
 /** A prime, so that the positions of a larger table spread over all of them. */

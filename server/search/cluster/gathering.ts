@@ -25,9 +25,6 @@ const PATIENCE_MS = 2000
 const PAUSE_MS = 20
 /** The errors of a node that may soon answer, or be replaced. */
 const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
-/** All that release 0.3.0 says about a request that it cannot read. */
-const UNREAD = 'TRYAGAIN it has another definition of the index, or none'
-const TOO_OLD = 'TRYAGAIN it runs Holdfast 0.3.0, and lacks this command, one of its options, or the index'
 
 export interface Surroundings {
   readonly local: Local
@@ -184,7 +181,7 @@ export class Gathering {
     if (part?.claims === null) return
     const why =
       part === null
-        ? peers.reasonOf(outcome === UNREAD ? TOO_OLD : (outcome as string)).replace(/^TRYAGAIN /, '')
+        ? peers.reasonOf(outcome as string).replace(/^TRYAGAIN /, '')
         : 'its slots are changing hands'
     const trouble = `The shard at ${peers.nameOf(node)} cannot answer: ${why}`
     if (typeof outcome === 'string' && !PASSING.test(outcome))

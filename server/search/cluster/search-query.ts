@@ -8,7 +8,6 @@ import { type Hit, orderOf, searchLocally } from '../results.ts'
 import type { Item } from './protocol.ts'
 import type { ParseQuery } from './shard-query.ts'
 
-/** Release 0.3.0 sends and reads the first five. */
 const PARTS = [
   'score',
   'distance',

@@ -29,7 +29,6 @@ import type { Gather, ShardQuery } from './shard-query.ts'
 /** The bus notices a node that is down much sooner. This is for one that hears it, and does not answer us. */
 const SILENCE_MS = 30_000
 const UNUSED_MS = 10_000
-const MALFORMED = 'not a request of a node'
 const CLEANING_MS = 60_000
 
 export class Shards {
@@ -69,20 +68,11 @@ export class Shards {
       merge: changes => this.register.merge(changes),
       refusedBy: name => `Search: the primary ${name} takes no indexes`,
       askVersions: (node, digest, answered) => this.peers.ask(node, 'VERSIONS', digest, answered),
-      askMerge: (node, changes, answered) => this.askMerge(node, changes, answered),
+      askMerge: (node, changes, answered) => this.peers.ask(node, 'MERGE', changes, answered),
     })
     this.parts = new Parts(local.server, search, this.map, this.register)
     this.changes = new Changes(this)
     this.expiry = new Expiry(this, this.changes)
-  }
-
-  /** Release 0.3.0 refuses a batch that has words. It gets them in the first round after its upgrade. */
-  private askMerge(node: ClusterNode, changes: Change[], answered: (answer: Answer<Change[]>) => void): void {
-    this.peers.ask<Change[]>(node, 'MERGE', changes, answer => {
-      if (!('error' in answer) || !answer.error.endsWith(MALFORMED)) return answered(answer)
-      const known = changes.filter(({ kind }) => kind === 'index' || kind === 'index-alias')
-      this.peers.ask(node, 'MERGE', known, answered)
-    })
   }
 
   cron(): void {
@@ -133,7 +123,7 @@ export class Shards {
     const { client, reply, server } = ctx
     const { parts, register, search } = this
     const body = decode(json, SEARCH_PROTOCOL.verbs[verb].request)
-    if (body === null) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: ${MALFORMED}`)
+    if (body === null) throw new SearchError(`ERR REPLCONF SEARCH-${verb}: not a request of a node`)
     switch (verb) {
       case 'ASK': {
         const shardQuery = ofKeys?.(body as Ask) ?? parts.read(body as Ask)

@@ -1,7 +1,6 @@
 /**
  * HOLDFAST_MACHINE names the host of a process whose address does not, such as the node of a pod, and
- * HOLDFAST_ZONE the zone of that host. They are no directives, because an earlier release must start with
- * them too.
+ * HOLDFAST_ZONE the zone of that host.
  */
 import { word } from '../../replication/schema.ts'
 

@@ -11,7 +11,6 @@ import { assumed, parsed } from '../../replication/schema.ts'
 import type { JournalEntry } from '../entry.ts'
 import { fingerprint } from '../fingerprint.ts'
 import type { Journal } from '../journal.ts'
-import { toStored } from '../stored-form.ts'
 import type { JournalPorts } from './ports.ts'
 
 const PRIVATE = { bits: 0o600 }
@@ -22,7 +21,7 @@ const RETRY_MS = 10_000
 /** A line begins with its break, so that a torn one does not spoil the next. */
 function linesOf(entries: readonly JournalEntry[]): Buffer {
   const lines = entries
-    .map(entry => JSON.stringify(toStored(entry)))
+    .map(entry => JSON.stringify(entry))
     .map(json => `\n${fingerprint(json)} ${json}`)
   return Buffer.from(lines.join(''))
 }

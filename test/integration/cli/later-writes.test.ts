@@ -51,7 +51,7 @@ test('a restore changes nothing on a server that will not let members expire', a
     older.destroy()
     await server.stop()
   })
-  older.resume().write('REPLCONF capa eof capa psync2 capa holdfast\r\nPSYNC ? -1\r\n')
+  older.resume().write('REPLCONF capa eof capa psync2\r\nPSYNC ? -1\r\n')
   await expect.poll(() => ask(server, 'INFO replication')).toContain('connected_slaves:1')
   await ask(server, 'SET kept v')
   const { code, err } = await holdfast('restore', 'members.rdb', at(server), '--replace')

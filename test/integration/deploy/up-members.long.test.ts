@@ -117,6 +117,8 @@ function testChanges(mode: string): void {
 describe('with quorum-writes receipt', () => testChanges('receipt'))
 describe('with quorum-writes no', { tags: 'release' }, () => testChanges('no'))
 
+const LAST = 'e5657b6e'
+
 async function expectAdoption(data: string, commit: string, flags: unknown[], ports: number[]) {
   const built = String(
     execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), [commit]),
@@ -137,7 +139,7 @@ async function expectAdoption(data: string, commit: string, flags: unknown[], po
   await cli(data, 'set', 'k', 'v')
   old.kill()
   await once(old, 'exit')
-  for (const adopts of [true, false]) {
+  for (const adopts of [commit !== LAST, false]) {
     const stop = await up(data, ports === ALL ? PORTS : [])
     expect(stop.said.out.includes('the members are recorded now')).toBe(adopts)
     await expectWhole(data, 'v', ports)
@@ -145,6 +147,7 @@ async function expectAdoption(data: string, commit: string, flags: unknown[], po
   }
 }
 
+test('a directory of 0.7.0 opens', () => expectAdoption('0.7.0', LAST, PORTS, ALL))
 test('a directory of 0.4.0 is adopted', () => expectAdoption('0.4.0', '44e9611d', PORTS, ALL))
 
 test.each([

@@ -137,28 +137,3 @@ test('a failover leads back to Redis, but not to a learner', async () => {
   expect(await it.holdfast('cli', 'append k w')).toBe('2')
 })
 
-test('the hosts and the output of 0.4.0 are upgraded, adopted and changed', { tags: 'release' }, async () => {
-  const it = await LoopbackHosts.create()
-  const release = execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), ['44e9611d'])
-  it.main = join(String(release).trim(), 'dist/cli/main.js')
-  await it.init(1, 2, 3)
-  it.launch(1, 2, 3)
-  await it.insist('cli', 'set k v')
-  await it.insist('status')
-  await expect(it.holdfast('members found')).rejects.toThrow('upgrade it first')
-  it.main = program('cli')
-  for (const n of [3, 2, 1]) {
-    for (const kind of ['server', 'sentinel'] as const) await it.stop([n], [kind], 'SIGTERM')
-    it.start(n, ['sentinel', 'server'])
-    await it.insist('status')
-  }
-  expect(await it.holdfast('members found --dry-run')).toMatch(
-    /(voter\s.*){3}(sentinel.*){3}Nothing was changed/s,
-  )
-  const [adoption, ...changes] = (await it.init(1, 2, 4)).split('\n')
-  await it.shell(adoption)
-  it.launch(4)
-  await it.shell(changes.join('\n'))
-  await it.stop([3, await it.primary()])
-  expect(await it.insist('cli', 'get k')).toBe('v')
-})

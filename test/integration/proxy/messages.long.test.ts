@@ -60,18 +60,13 @@ test('each message arrives once through a handover, a frozen primary and a kille
   await Promise.all([...proxies, ...appliance.servers, ...appliance.sentinels].map(each => each.kill9()))
 })
 
-test.each(['redis', 'holdfast'] as const)(
-  'a restart of a server without marks closes a subscriber: %s',
-  async maker => {
-    const built = execFileSync('test/released/build-last.sh', ['44e9611d'], { encoding: 'utf8' }).trim()
-    const program = maker === 'redis' ? undefined : `${built}/dist/server/main.js`
-    const first = await startServer(maker, { program })
+test('a restart of Redis, which has no marks, closes a subscriber', async () => {
+ const first = await startServer('redis')
     const proxy = await startProxy([await fixedSentinel(first.port)])
     const subscriber = await proxy.connect(PATIENT)
     await subscriber.send('SUBSCRIBE', 'news')
     await first.kill9()
-    const second = await startServer(maker, { program, port: first.port })
+    const second = await startServer('redis', { port: first.port })
     await subscriber.untilClosed()
     await Promise.all([proxy.kill9(), second.kill9()])
-  },
-)
+})

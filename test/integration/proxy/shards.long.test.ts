@@ -40,7 +40,7 @@ async function expectRefusal(port: number, cause: string, env = {}): Promise<voi
 test.skipIf(!hasOracles).each(['redis', 'valkey-9.1'] as const)('a cluster of %s is refused', async maker => {
   const node = await ClusterServer.start(maker)
   await formCluster([node], 1)
-  await expectRefusal(node.port, 'it is Redis, Valkey or a Holdfast before 0.6.0')
+  await expectRefusal(node.port, 'it is Redis or Valkey')
 })
 
 test('a server without cluster mode is refused', async () => {

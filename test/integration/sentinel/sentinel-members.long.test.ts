@@ -1,6 +1,7 @@
 /* Real processes go by the record, also beside a sentinel of Redis and one of the last release. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
+import { lastRelease, programOf } from '../../released/tree.ts'
 import { expect, test } from 'vitest'
 import { agreedPrimary, masterName, startAppliance, until, untilSettled } from '../../support/appliance.ts'
 import { plain } from '../../support/reply.ts'
@@ -61,13 +62,10 @@ test('all sentinels are replaced, and a proxy that knew one of them follows the 
   await untilSays(ours, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName], new RegExp(`${primary.port}`))
   for (const each of old) await each.kill9()
   const config = monitor(primary)
-  const released = String(
-    execFileSync(join(import.meta.dirname, '../../released/build-last.sh'), ['44e9611d']),
-  ).trim()
   const sentinels = [
     ours,
     await startSentinel({ config }, 'redis'),
-    await startSentinel({ config, program: join(released, 'dist/sentinel/main.js') }),
+    await startSentinel({ config, program: programOf(lastRelease(), 'sentinel') }),
   ]
   await write('SET', 3, sentinels)
   await untilSettled({ servers, sentinels })

@@ -159,11 +159,10 @@ describe('in our event loop', () => {
   })
 })
 
-test("without it, the log says so and Node's serves; `io-uring` has no effect", async () => {
-  const server = await startHoldfast({ args: ['--io-uring', 'yes'], env: { HOLDFAST_EVENT_LOOP: '0' } })
+test("without it, the log says so and Node's serves", async () => {
+  const server = await startHoldfast({ env: { HOLDFAST_EVENT_LOOP: '0' } })
   expect(await info(await server.connect(), 'multiplexing_api')).toBe('epoll')
   expect(server.output).toContain("Node's event loop serves the connections (HOLDFAST_EVENT_LOOP is 0)")
-  expect(server.output).toMatch(/io-uring.* no effect/)
 })
 
 /** Runs code in a process with the loop, where `connection` is accepted, open, and not yet read. */

@@ -142,14 +142,4 @@ export const rules: Rule[] = [
     /to deeply equal/,
     ['server/node/cluster/role.ts', 'if (!this.hasCaughtUp) return', 'return'],
   ),
-  rule('a replica that connects is told the number', 'is told their number when it connects', CLOSED, [
-    'server/engine/proxied/proxy-links.ts',
-    'if (this.server.inCluster) this.repeatNumber()',
-    '',
-  ]),
-  rule('a PUBLISH at an earlier release stays in doubt', 'has not logged messages', /expected \[\] to/, [
-    'server/commands/connection/proxy-attach.ts',
-    '(wish.lastVersion ?? 0) < SHARD_MARKS_VERSION',
-    'false',
-  ]),
 ]

@@ -58,12 +58,6 @@ describe('the mode', () => {
     expect(it.migrate(it.b[0], it.a[0], '16000 16000')).toContain(refusal)
   })
 
-  test('allows no atomic migration while a replica runs an earlier release', () => {
-    const it = new Scene()
-    it.unupgraded.add(it.a[1])
-    it.world.run(1500)
-    expect(it.migrate(it.a[0], it.b[0])).toContain(`The replica ${idOf(it.a[1])} runs an earlier release`)
-  })
 
   test.each([
     [`GETKEYSINSLOT ${SLOT} 1`, `*1\r\n$1\r\n${KEY}`],

@@ -38,9 +38,9 @@ class FilterScene extends Scene {
     for (const server of servers) expect([this.keysOf(server), dataOf(server)]).toEqual([1, this.before])
   }
 
-  /** As if the target's replica were of an earlier release. */
+  /** As if the target's replica were Redis. */
   ageReplica(): void {
-    for (const peer of this.target.node.replication.primary.peers) peer.knowsChunks = false
+    for (const peer of this.target.node.replication.primary.peers) peer.isHoldfast = false
   }
 }
 
@@ -125,7 +125,7 @@ test('a replica that does not know chunks does not continue from before one', ()
   scene.begin()
   scene.expectMoved(target)
   const after = server.replicationLog.end
-  expect([answer(before, 'chunks'), answer(after, 'eof'), answer(before, 'eof')]).toEqual([
+  expect([answer(before, 'holdfast'), answer(after, 'eof'), answer(before, 'eof')]).toEqual([
     'partial',
     'partial',
     'full',

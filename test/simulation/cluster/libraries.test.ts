@@ -27,7 +27,7 @@ function cluster(servers = 3, ...directives: string[]) {
   const results = (name = 'f') => [
     ...new Set(shards.servers.filter(each => each.isReady).map(each => result(each, name))),
   ]
-  /** As a primary of release 0.6.0 would do it: without a stamp, and without telling the others. */
+  /** As a primary that is Redis would do it: without a stamp, and without telling the others. */
   const loadAlone = (server: Machine, source: string) => {
     const { engine, scripting } = server.node
     expect(scripting.functions.load(Buffer.from(source), true)).toBe(null)

@@ -2,6 +2,7 @@
  * Tries the claims of holdings.ts in a failover. Scripts, subscriptions and tracking have their own scenarios.
  * Simulated servers share a hash seed, so test/integration/server/cursors.test.ts has the scans of processes.
  */
+import { attachment } from './attachment.ts'
 import { describe, expect, test } from 'vitest'
 import { kindOf } from '../../../proxy/core/notable.ts'
 import { allCommands } from '../../../server/commands/all.ts'
@@ -274,8 +275,7 @@ test('an ID is kept only for a proxy that is believed, and never taken from anot
   const it = start('no', ['user front on >pw +proxy', 'user default on nopass ~* &* +@all -proxy'])
   const attached = (secret: string, attempt: number, password: string): VirtualClient => {
     const client = new VirtualClient(it.world, it.servers[0].host)
-    const rest = { user: 'front', addr: '', names: {}, ticket: '', answered: 0, doubts: {} }
-    client.ask(`PROXY ATTACH ${JSON.stringify({ ...rest, secret, attempt, password, clientId: 7 })}`)
+    client.ask(attachment({ user: 'front', secret, attempt, password, clientId: 7 }))
     return client
   }
   expect(idOf(attached('a', 1, 'wrong'))).not.toBe('7')

@@ -16,7 +16,7 @@ export const HOLDINGS = {
   wait: names(`
     BLPOP BRPOP BRPOPLPUSH BLMOVE BLMOVEM BLMPOP BZPOPMIN BZPOPMAX BZMPOP BZMOVE
     XREAD XREADGROUP TS.READ WAIT WAITAOF`),
-  /** Carried over: the iteration begins again. Before Redis or release 0.4.0 the connection closes. */
+  /** Carried over: the iteration begins again. Before Redis or Valkey the connection closes. */
   scan: names('SCAN SSCAN HSCAN ZSCAN BLESS|SCAN'),
   /** Carried over: it is a place in the data, which is the same on every server. */
   position: names(`

@@ -203,16 +203,6 @@ test('a replica keeps no more than the replies need', () => {
   expect(Math.round(kept.length / A.length)).toBe(1)
 })
 
-test('a replica of 0.4.0 finds a reply in the record', () => {
-  const it = start()
-  for (const peer of it.servers[0].node.replication.primary.peers) peer.knowsParts = false
-  for (const { node } of it.servers) node.server.sessionTable.parts.of = () => new Map()
-  it.world.run(200)
-  const client = it.connect(`RPUSH q ${A}`)
-  it.unheard(client, 'LPOP q')
-  it.failOver()
-  expect(brief(client.replies)).toEqual(['3007:a'])
-})
 
 test('a client cannot number its requests anew', () => {
   const client = start().connect(`SET k ${A}`)

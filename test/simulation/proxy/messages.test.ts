@@ -1,4 +1,5 @@
 /* Subscribers and caches behind a proxy, step by step. */
+import { attachment } from './attachment.ts'
 import { expect, test } from 'vitest'
 import { illness } from '../checkers/health.ts'
 import { setIllness } from '../quorum/status.ts'
@@ -475,22 +476,11 @@ test("a connection that gets another's invalidations is closed", () => {
   expectClosed(it, target, 'state')
 })
 
-test('a proxy of release 0.4.0 gets no marks, and a malformed PROXY LISTEN an error', () => {
+test('a proxy from before 0.7.0 is refused, and a malformed PROXY LISTEN gets an error', () => {
   const it = start()
-  const attach = (version?: number): VirtualClient => {
-    const client = new VirtualClient(it.world, it.servers[0].host)
-    const login = { secret: `${version}`, user: '', password: '', addr: '', names: {} }
-    client.ask(
-      `PROXY ATTACH ${JSON.stringify({ ...login, version, attempt: 1, ticket: '', answered: 0, doubts: {} })}`,
-    )
-    return client
-  }
-  const [old, current] = [attach(), attach(2)]
-  old.keepsBytes = true
-  old.sendAtOnce(['SUBSCRIBE a', 'PROXY START 0 CLEAN', 'PSUBSCRIBE *'])
-  it.publish('a 1')
-  it.world.run(2500)
-  expectHeard(old, 'subscribe a :1', 'psubscribe * :2', 'message a 1', 'pmessage * a 1')
+  const [old, current] = [1, 2].map(() => new VirtualClient(it.world, it.servers[0].host))
+  expect(old.ask(attachment({ version: 3 }))).toMatch(/^-DENIED .* older than Holdfast 0.7.0/)
+  expect(current.ask(attachment({}))).toMatch(/^\*/)
   for (const text of ['{', 'null', '{"mark":"x","heard":0,"late":[]}', '{"mark":"","heard":0,"late":[{}]}'])
     expect(current.ask(`PROXY LISTEN ${text}`)).toBe('-ERR syntax error')
 })

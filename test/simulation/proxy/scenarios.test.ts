@@ -1,4 +1,5 @@
 /* A proxy before three servers and three sentinels, step by step. */
+import { attachment } from './attachment.ts'
 import { expect, test } from 'vitest'
 import { breaks, FAMILIES } from '../scenarios/run-plan.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -243,7 +244,7 @@ test('clients wait for a primary no longer than hold-timeout, in bounded memory'
 test("only a login with the right names an address, and it does not become the client's", () => {
   const it = start('receipt', ['user default on nopass +@all -proxy ~* &*', 'user front on >pw +proxy'])
   const attach = (password: string): string =>
-    `PROXY ATTACH ${JSON.stringify({ secret: password, attempt: 1, user: 'front', password, addr: '10.9.9.9:9', names: {}, ticket: '', answered: 0, doubts: {} })}`
+    attachment({ secret: password, user: 'front', password, addr: '10.9.9.9:9' })
   const shown = (password: string): string | null => {
     const client = new VirtualClient(it.world, it.servers[0].host)
     expect(client.ask(attach(password))).toMatch(/^\*/)

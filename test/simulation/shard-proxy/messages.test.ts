@@ -130,7 +130,7 @@ test('the log has a message in a form that other replicas pass over', () => {
   connect('PUBLISH news secret')
   world.run(50)
   const { replicationLog: log } = scene.owner(A)!.node.server
-  // Redis, Valkey and release 0.6.0 run a PUBLISH of their primary like any other.
+  // Redis and Valkey run a PUBLISH of their primary like any other.
   const text = Buffer.from(log.read(log.end - 300, 300)).toString('latin1')
   expect(text).toContain('$4\r\nPING\r\n$40\r\nholdfast-message 7:PUBLISH4:news6:secret\r\n')
 })
@@ -281,21 +281,6 @@ test('a move of slot 0 closes the subscribers, and its new shard keeps the messa
   expect(outcome(it, second)).toEqual(['2 3', 'missed-messages'])
 })
 
-test('a PUBLISH in doubt is not sent again if its primary has not logged messages', () => {
-  const { connect, proxy, reasons, scene, world } = start()
-  const { question } = Outcomes.prototype
-  // As after a primary of release 0.6.0.
-  using _ = vi.spyOn(Outcomes.prototype, 'question').mockImplementation(function (this: Outcomes) {
-    return { ...question.call(this), lastVersion: 3 }
-  })
-  const client = connect('PUBLISH news 1')
-  world.network.cut(proxy.host, scene.owner(A)!.host)
-  client.send('PUBLISH news 2')
-  world.run(30)
-  scene.owner(A)!.losePower()
-  world.runUntil(() => client.isClosed || client.replies.length > 0)
-  expect(reasons()).toEqual(['unknown-outcome'])
-})
 
 test('a message that is published at the former owner of slot 0 closes the subscribers at the new one', () => {
   const it = start()
@@ -357,19 +342,3 @@ test('a subscriber of notifications stays when two primaries without slot 0 lose
   expect(subscriber.isClosed).toBe(false)
 })
 
-test('a replica that has not counted messages is told their number when it connects', () => {
-  const it = start()
-  const { connect, scene, world } = it
-  const [primary, subscriber] = [scene.owner(A)!, connect('SUBSCRIBE news')]
-  const replica = scene.nodesOf(0).find(each => each !== primary)!
-  connect('PUBLISH news 1')
-  world.run(200)
-  // As after an upgrade from release 0.6.0.
-  const { messageLog } = replica.node.server
-  messageLog.countFrom(messageLog.last - 1)
-  expect(scene.ask(replica, 'CLIENT KILL TYPE master')).toBe(':1')
-  world.run(2000)
-  scene.elect(replica, '')
-  connect('PUBLISH news 2')
-  expect(outcome(it, subscriber)).toEqual(['1 2'])
-})

@@ -224,7 +224,6 @@ test('every error has one form', async () => {
       title: 'Not Found',
       status: 404,
       detail: 'no GET /none',
-      error: { code: 'not_found', message: 'no GET /none' },
     },
   })
   expect(await get(control, '/%zz')).toMatchObject({ status: 404 })

@@ -80,7 +80,6 @@ test('a condition lacks an alert only if it is brief or chosen, or if only a too
     'too-few-shards',
     'long-command',
     'unreachable',
-    'proxy-outdated',
     'versions-differ',
     'primaries-gathered',
     'quorums-differ',

@@ -10,7 +10,7 @@ import { JobWatch } from '../../../shared/journal/job-watch.ts'
 import { Journal, KIND_MAX, TOPIC_MAX } from '../../../shared/journal/journal.ts'
 import { Webhook } from '../../../shared/journal/keeper/webhook.ts'
 import { Recorder } from '../../../shared/journal/recorder.ts'
-import { LATER_CODES } from '../../../shared/journal/stored-form.ts'
+
 
 /** It answers at once. */
 function newReceiver(refuses = (_: { topic: string }) => false) {
@@ -333,22 +333,12 @@ test('a start that fails at the webhook does not log its value', () => {
   expect(formatConfigError(new ConfigError(place, 'why'), '')).toContain("'Journal-Webhook (hidden)'\nwhy")
 })
 
-test.each([
-  ['single-point', '', 'holds'],
-  ['host-down', 'a', 'holds'],
-  ['host-down', '', 'began'],
-  ['fragile', '', 'began'],
-])('the alarm "%s %s" goes to peers as one that %s, for sentinels of 0.5.0', (code, address, state) => {
+test('an alarm that 0.7.0 has stored as one that holds has begun', () => {
   const [a, b] = [member('a'), member('b')]
-  const condition = { code, address, state: 'began' }
-  const entry = a.record({ kind: 'condition', topic: code, severity: 'warning', text: '', condition })
-  expect(JSON.parse(a.journal.offer([entry])).entries[0].condition.state).toBe(state)
-  b.meet(a)
+  const condition = { code: 'single-point', address: '', state: 'began' }
+  const entry = a.record({ kind: 'condition', topic: 'single-point', severity: 'warning', text: '', condition })
+  b.journal.merge([{ ...entry, condition: { ...condition, state: 'holds' } }])
   expect([b.states(), b.journal.digest]).toEqual([['began'], a.journal.digest])
-})
-
-test('each condition that release 0.5.0 lacks is among LATER_CODES', () => {
-  expect(Object.keys(CONDITIONS).filter(code => !LATER_CODES.includes(code))).toHaveLength(99)
 })
 
 test('the alarms of a node that is gone wait for it once, and not one after the other', () => {

@@ -58,8 +58,6 @@ test.each([
   writeFileSync(configPath, monitor)
   forgetRemovedSentinels({ ...pod, ...sentinels[0] })
   expect(merged()).toEqual([monitor, `sentinel known-deployment m ${recordOf(after)}`])
-  // An earlier release would refuse that line after a rollback.
-  expect(readFileSync(`${configPath}.state`, 'latin1')).not.toMatch(/^sentinel known-deployment/m)
 })
 
 test.each([

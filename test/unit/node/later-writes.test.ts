@@ -50,10 +50,10 @@ test('a file that is rebuilt from backups has them, and keeps the version of Red
   expect(answers(group, a, ...READS)).toEqual(EXPECTED)
 })
 
-/** A connection with the handshake of release 0.6.0, which asks for the log from this offset on. */
+/** A connection with the handshake of Redis 7, which asks for the log from this offset on. */
 function olderReplica({ a, world }: NodeGroup, offset: number): { client: VirtualClient; answer: string } {
   const client = new VirtualClient(world, a.host)
-  client.ask('REPLCONF capa eof capa psync2 capa holdfast capa chunks')
+  client.ask('REPLCONF capa eof capa psync2')
   client.keepsBytes = true
   client.received = ''
   client.send(`PSYNC ${a.node.replication.history.id} ${offset + 1}`)
@@ -69,11 +69,11 @@ test.each(WRITES)('%s is kept from a replica that lacks it', write => {
   const offset = a.node.server.replicationLog.end
   const { client, answer } = olderReplica(group, offset)
   expect(answer).toMatch(/^\+CONTINUE/)
-  expect(answers(group, a, write)[0]).toMatch(/^-ERR The replica .* Holdfast up to 0.6.0, which has no /)
+  expect(answers(group, a, write)[0]).toMatch(/^-ERR The replica .* Redis 7, which has no /)
   client.close()
   group.world.run(50)
   expect(answers(group, a, write)).toEqual([':1'])
-  expect(olderReplica(group, offset).answer).toMatch(/^-ERR Holdfast up to 0.6.0 cannot load /)
+  expect(olderReplica(group, offset).answer).toMatch(/^-ERR Redis 7 cannot load /)
   answers(group, a, 'DEL s k')
   expect(olderReplica(group, offset).answer).toMatch(/^\+FULLRESYNC .*REDIS0010/s)
 })

@@ -1,6 +1,6 @@
 /**
- * Which rule decides who owns a slot: the registers, or Redis's claims (`claims.ts`) while a member is Redis,
- * Valkey or an earlier release. nodes.conf has the registers only while they decide, so a restart changes
+ * Which rule decides who owns a slot: the registers, or Redis's claims (`claims.ts`) while a member is Redis
+ * or Valkey. nodes.conf has the registers only while they decide, so a restart changes
  * nothing.
  */
 import { Digest } from '../../bus/packet.ts'

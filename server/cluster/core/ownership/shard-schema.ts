@@ -25,7 +25,7 @@ export const shardRecord = record({
   /** Open slots by their other end. */
   migrating: slotsByNode,
   importing: slotsByNode,
-  /** Empty; an earlier release needs it. */
+  /** Empty; release 0.7.0 needs it. */
   imported: slotsByNode,
   /** The slot register, where that decides. */
   entries: optional(anyString),
