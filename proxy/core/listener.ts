@@ -1,9 +1,5 @@
 /** Where a client is in the messages of its subscriptions, so that the next server can go on from there. */
-import {
-  type LateSubscription,
-  type Listening,
-  NOTES,
-} from '../../shared/resp/proxy-messages.ts'
+import { type LateSubscription, type Listening, NOTES } from '../../shared/resp/proxy-messages.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import type { ClientState } from './client-state.ts'
 import type { Requests } from './requests.ts'

@@ -257,7 +257,7 @@ export class Sentinels {
     if (reports) {
       watch.reported = this.listener.report()
       const report = this.membership.report(this.name, watch.laddr, watch.reported)
-        report.push(JSON.stringify({ ...this.listener.details(), url: this.membership.url(watch.laddr) }))
+      report.push(JSON.stringify({ ...this.listener.details(), url: this.membership.url(watch.laddr) }))
       client.ask(report, reply => {
         briefing = readBriefing(reply)
       })

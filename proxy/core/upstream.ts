@@ -121,7 +121,8 @@ export class Upstream {
     this.parser = null
     if (Array.isArray(reply)) {
       const [resumeToken, isBelieved, mayGoOn, confirms, replies, version, runId, clientId] = reply
-      if (!(Number(version) >= PROXY_VERSION)) return events.lost('It is older than Holdfast 0.7.0: upgrade it')
+      if (!(Number(version) >= PROXY_VERSION))
+        return events.lost('It is older than Holdfast 0.7.0: upgrade it')
       this.runId = String(runId)
       this.hub.trunks.learn(true)
       return events.attached({

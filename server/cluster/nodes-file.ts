@@ -9,7 +9,7 @@
  */
 import { lowerCase, wordsOf } from '../../shared/bytes/ascii.ts'
 import { SLOT_COUNT } from '../../shared/bytes/key-slot.ts'
-import { plainText } from '../../shared/config/edited-text.ts'
+import { plainText, unreadableText } from '../../shared/config/edited-text.ts'
 import { NodeFlag } from './cluster-node.ts'
 import { BUS_PORT_OFFSET, isAddress, isHostname, isHumanName, isNodeId } from './names.ts'
 
@@ -123,6 +123,8 @@ export function parseNodesFile(text: string, tls: boolean): NodesFile | null {
     unclaimed: [] as number[],
     registers: null as string | null,
   }
+  const unreadable = unreadableText(text)
+  if (unreadable !== null) throw new CorruptNodesFile(unreadable)
   const lines = plainText(text)
     .split('\n')
     .map(line => wordsOf(line.replace(COMMENT, '')))

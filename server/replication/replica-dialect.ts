@@ -6,14 +6,7 @@
 
 import type { Server } from '../engine/server.ts'
 import { ABOUT_EDGES, featuresInUse, fileTarget } from '../persistence/file-dialect.ts'
-import {
-  HOLDFAST,
-  isWideRelease,
-  lacking,
-  TARGETS,
-  type Target,
-  type TargetName,
-} from '../rdb/dialect.ts'
+import { HOLDFAST, isWideRelease, lacking, TARGETS, type Target, type TargetName } from '../rdb/dialect.ts'
 import { VERSION_FIELD_EXPIRY, VERSION_MEMBER_EXPIRY, VERSION_WRITTEN } from '../rdb/rdb-format.ts'
 import type { ReplicaPeer } from './replica-peer.ts'
 

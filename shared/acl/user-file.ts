@@ -2,7 +2,7 @@
 
 import { latin1, latin1Bytes } from '../bytes/text.ts'
 import type { UserFile } from '../command/context.ts'
-import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../config/edited-text.ts'
+import { lookalikeIn, plainText, saysNothing, unreadableText } from '../config/edited-text.ts'
 import { fromUtf8 } from '../config/split-args.ts'
 import type { Log } from '../ports/log.ts'
 import type { Users } from './users.ts'
@@ -21,7 +21,7 @@ export function userFile(path: string, users: Users, files: Files, log: Log): Us
       const bytes = files.readFile(path)
       if (bytes === null) return `Error loading ACLs, opening file '${name}': No such file or directory`
       const text = plainText(latin1(bytes))
-      const [unreadable] = remarksOn(text, name, unreadableLine)
+      const [unreadable] = remarksOn(text, name, unreadableText)
       if (unreadable !== undefined) return unreadable
       const lookalikes = remarksOn(text, name, line => (saysNothing(line) ? null : lookalikeIn(line)))
       const error = users.load(text, name)

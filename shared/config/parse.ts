@@ -9,7 +9,7 @@
  */
 
 import { lowerCase } from '../bytes/ascii.ts'
-import { lookalikeIn, plainText, unreadableLine } from './edited-text.ts'
+import { lookalikeIn, plainText, unreadableText } from './edited-text.ts'
 import { ConfigError, type ConfigPlace } from './error.ts'
 import { splitArgs } from './split-args.ts'
 
@@ -81,7 +81,7 @@ function* textLines(
   for (const raw of text.split('\n')) {
     line++
     const trimmed = trimLine(raw)
-    const unreadable = unreadableLine(trimmed)
+    const unreadable = unreadableText(trimmed)
     if (unreadable !== null) {
       throw new ConfigError({ file, line, text: trimmed.replace(/[^ -~]/g, '') }, unreadable)
     }

@@ -146,5 +146,7 @@ export function readListing(text: string): Pick<Message, 'digest' | 'entries'> |
 /** The files of 0.6.0 and 0.7.0 have the state `holds` for some conditions that began. */
 function fromStored(entry: JournalEntry): JournalEntry {
   const { condition } = entry
-  return String(condition?.state) === 'holds' ? { ...entry, condition: { ...condition!, state: 'began' } } : entry
+  return String(condition?.state) === 'holds'
+    ? { ...entry, condition: { ...condition!, state: 'began' } }
+    : entry
 }

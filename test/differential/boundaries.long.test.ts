@@ -1,8 +1,3 @@
-/*
- * Data around the boundaries of all encodings goes to each peer and comes from it: as payloads, in the log,
- * in a file and by a full sync. The receiver must read every element, because peers load what they crash at.
- */
-import { execFileSync } from 'node:child_process'
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'

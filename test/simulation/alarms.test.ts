@@ -224,7 +224,6 @@ test('a webhook that fails is a condition, and one that is slow gets each event 
   await it.must('status')
 })
 
-
 test('a test tells whether the receiver has taken it', async () => {
   using it = await Hosts.founded()
   const { receiver } = it.world

@@ -15,8 +15,8 @@ test('the generated pages are fresh: else say `npm run docs`', () => {
 
 /** The headings of a page in the form that GitHub uses for links. */
 function anchors(page: string): string[] {
-  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.*)$|<a id="(.*?)">/gm)].map(([, heading, id]) =>
-    (heading ?? id)!
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
+    heading
       .toLowerCase()
       .replace(/[^\w\- ]/g, '')
       .replaceAll(' ', '-'),

@@ -7,7 +7,6 @@ import { readDuration } from './quantities.ts'
 export const LATEST: number = Number.POSITIVE_INFINITY
 
 const FORMS = '2026-03-01T14:30:00Z, 14:30, "yesterday 2:30pm", "10m ago", Unix seconds or latest'
-const HOUR_MS = 3_600_000
 const LONGEST = 80
 const MONTHS = 'january february march april may june july august september october november december'
 /** Only before a date: alone it would be taken for today. */
@@ -51,17 +50,20 @@ function clockReadings(text: string, nowMs: number): number[] {
   const [, date = 'today', digits = '', rest, half, zone = ''] = MOMENT.exec(text) ?? []
   const hour = Number(digits)
   if (half === undefined ? rest === undefined : hour < 1 || hour > 12) return []
-  const suffix = zone.replace(/^[a-z]+$/, 'Z').replace(/^.\d\d$/, '$&:00')
-  const aheadMs = (ms: number) =>
-    zone === '' ? -60_000 * new Date(ms).getTimezoneOffset() : -Date.parse(`1970-01-01T00:00${suffix}`)
-  const day = dayOf(date, nowMs + aheadMs(nowMs))
-  // Date takes the 30th of February for a day in March.
-  if (day === undefined || !new Date(day).toJSON()?.startsWith(day)) return []
+  const timeZone = zone === '' ? Temporal.Now.timeZoneId() : zone.replace(/^[a-z]+$/, 'UTC')
   // When the clocks change, a local time comes twice or never.
   const at = (hours: number): number[] => {
-    const wall = Date.parse(`${day}T${twoDigits(hours)}${rest ?? ':00'}Z`)
-    const offsets = new Set([aheadMs(wall - 24 * HOUR_MS), aheadMs(wall + 24 * HOUR_MS)])
-    return [...offsets].map(offset => wall - offset).filter(ms => ms + aheadMs(ms) === wall)
+    try {
+      const today = Temporal.Instant.fromEpochMilliseconds(nowMs).toZonedDateTimeISO(timeZone).toPlainDate()
+      const wall = Temporal.PlainDateTime.from(`${dayOf(date, today)}T${twoDigits(hours)}${rest ?? ':00'}`)
+      const moments = (['earlier', 'later'] as const)
+        .map(disambiguation => wall.toZonedDateTime(timeZone, { disambiguation }))
+        .filter(moment => moment.toPlainDateTime().equals(wall))
+      return [...new Set(moments.map(moment => moment.epochMilliseconds))]
+    } catch {
+      // There is no such day, time or zone.
+      return []
+    }
   }
   if (half !== undefined) return at((hour % 12) + (half === 'p' ? 12 : 0))
   const mayBeAfternoon = /^[1-9]$/.test(digits) && !/^\d{4}/.test(date)
@@ -69,14 +71,14 @@ function clockReadings(text: string, nowMs: number): number[] {
 }
 
 /** As 2026-03-01. 03/01/2026 is none, because it is another day in Europe than in America. */
-function dayOf(text: string, wallMs: number): string | undefined {
+function dayOf(text: string, today: Temporal.PlainDate): string | undefined {
   const back = ['today', 'yesterday'].indexOf(text)
-  if (back >= 0) return new Date(wallMs - back * 24 * HOUR_MS).toJSON()?.slice(0, 10)
+  if (back >= 0) return today.subtract({ days: back }).toString()
   const ordered = text
     .replace(/^([a-z]+) (\d+),?/, '$2 $1')
     .replace(
       /^(\d\d?) ([a-z]{3,})(?: (\d{4}))?$/,
-      (_, day, name, year = new Date(wallMs).getUTCFullYear()) =>
+      (_, day, name, year = today.year) =>
         `${year}-${MONTHS.split(' ').findIndex(each => each.startsWith(name)) + 1}-${day}`,
     )
   return /^(\d{4})[-/](\d\d?)[-/](\d\d?)$/.exec(ordered)?.slice(1).map(twoDigits).join('-')

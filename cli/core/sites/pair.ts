@@ -40,8 +40,7 @@ function lackOfRecord(seeds: readonly Member[]): Mistake {
   const seed = seeds.find(answers)
   if (seed === undefined) return new Mistake(silenceOf(seeds[0]!))
   const where = addressText(seed)
-  if (seed.isOutdated)
-    return new Refusal(`${where} is Redis or Valkey; upgrade it first`)
+  if (seed.isOutdated) return new Refusal(`${where} is Redis or Valkey; upgrade it first`)
   const why = `the deployment at ${where} has no record of its members; see "holdfast members found --help"`
   return seed.deployment === undefined ? new Refusal(why) : new Mistake(why)
 }

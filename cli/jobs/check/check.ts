@@ -3,7 +3,7 @@
  * come from the server's own tables and readers.
  */
 import { statSync } from 'node:fs'
-import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
+import { plainText, saysNothing, unreadableText } from '../../../shared/config/edited-text.ts'
 import { readTarget } from '../../core/connect/target.ts'
 import { exitCodes } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
@@ -78,8 +78,8 @@ async function checkFile(path: string, findings: Findings): Promise<void> {
   if (beginsWithRdb(file) || COMMANDS.test(start) || path.endsWith('.aof')) {
     return await checkDataFile(file, findings)
   }
-  const isUtf16 = /^(\xff\xfe|\xfe\xff)/.test(start)
-  if (path.endsWith('.rdb') || file.isCopy || file.size > TEXT_MAX || (start.includes('\0') && !isUtf16)) {
+  const isBinary = start.includes('\0') && unreadableText(start.split('\n', 1)[0]!) === null
+  if (path.endsWith('.rdb') || file.isCopy || file.size > TEXT_MAX || isBinary) {
     if (file.isCopy) throw new Mistake(`${file.path} is not an RDB file or an append only file.`)
     throw new Mistake(`${path} is not an RDB file, an append only file or a configuration.`)
   }

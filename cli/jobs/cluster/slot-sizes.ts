@@ -16,7 +16,8 @@ export async function measureSlots(op: Operation, { shards }: Cluster): Promise<
   const sizes = new Float64Array(SLOT_COUNT)
   const measure = async (node: ClusterNode, owned: ReadonlySet<number>): Promise<void> => {
     if (node.answer instanceof Mistake) throw node.answer
-    if (!infoOf(node).isOurs) throw new Mistake(`${node.where} is Redis or Valkey, and cannot measure its slots.`)
+    if (!infoOf(node).isOurs)
+      throw new Mistake(`${node.where} is Redis or Valkey, and cannot measure its slots.`)
     for (const { db } of infoOf(node).databases) {
       let cursor = '0'
       do {

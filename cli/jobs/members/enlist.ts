@@ -51,8 +51,7 @@ export function refuseOtherData(server: Member, primary: Member): void {
 }
 
 export function refuseOutdated(seen: Member): void {
-  if (seen.isOutdated)
-    throw new Refusal(`${nameOf(seen)} is Redis or Valkey; upgrade it first`)
+  if (seen.isOutdated) throw new Refusal(`${nameOf(seen)} is Redis or Valkey; upgrade it first`)
 }
 
 /** The sentinels would count a member that they can never reach. */

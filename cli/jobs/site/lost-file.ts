@@ -2,7 +2,7 @@
 import { getHeapStatistics } from 'node:v8'
 import { LOGGED_BULK_MAX } from '../../../server/log/command-log.ts'
 import { upperCase } from '../../../shared/bytes/ascii.ts'
-import { lookalikeIn, plainText, saysNothing, unreadableLine } from '../../../shared/config/edited-text.ts'
+import { lookalikeIn, plainText, saysNothing, unreadableText } from '../../../shared/config/edited-text.ts'
 import { quoteArg, quoteIfNeeded, splitArgs } from '../../../shared/config/split-args.ts'
 import { BAD, MORE, RequestParser } from '../../../shared/resp/request-parser.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
@@ -39,6 +39,8 @@ export function titleOf(file: OpenFile): string {
   const head = file.read(0, HEAD_BYTES).latin1Slice()
   const title = (KEPT_TITLE.exec(head) ?? TEXT_TITLE.exec(plainText(head)))?.[1]
   if (title !== undefined) return title
+  const unreadable = unreadableText(head)
+  if (unreadable !== null) throw new Mistake(`${file.path}: ${unreadable}.`)
   throw new Mistake(
     /^(REDIS|VALKEY)\d/.test(head)
       ? `${file.path} is a snapshot of all data, and has no single writes. Load it into a spare server ` +
@@ -76,7 +78,7 @@ function flawOf(line: string): string | null {
   if (/[ \t]#/.test(line) && splitArgs(line.replace(/[ \t]#/g, ' # #'))?.length !== splitArgs(line)?.length)
     return 'Put a comment on a line of its own, or a value that begins with # in quotes'
   const lookalike = lookalikeIn(line)
-  return unreadableLine(line) ?? (lookalike && `${lookalike}. To keep it, write its bytes as "\\xNN"`)
+  return unreadableText(line) ?? (lookalike && `${lookalike}. To keep it, write its bytes as "\\xNN"`)
 }
 
 function* keptCommands(file: OpenFile): Generator<string[]> {

@@ -20,8 +20,7 @@ const ASK_MS = 1000
 const SILENCE_MS = 3000
 /** The timeout for connecting to a host name, which allows for a slow resolver. */
 const LOOKUP_MS = 15_000
-const NOT_HOLDFAST =
-  "it is Redis or Valkey, and the proxy serves only Holdfast's clusters"
+const NOT_HOLDFAST = "it is Redis or Valkey, and the proxy serves only Holdfast's clusters"
 const NO_CLUSTER =
   "it is not in cluster mode; for a primary with sentinels, use 'sentinels' in place of 'shards'"
 const NO_LOGIN = "NOAUTH The proxy's own login is missing or wrong; see HOLDFAST_USER and HOLDFAST_PASSWORD"

@@ -1,7 +1,6 @@
 /** The atomic slot migrations of a node, running and ended; docs/internals/slots.md has the design. */
 import { assert } from '../../../shared/bytes/assert.ts'
 import type { Client } from '../../../shared/client/client.ts'
-import { Digest } from '../bus/packet.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { primaryOfShard } from '../core/ownership/registers.ts'
 import {

@@ -218,10 +218,7 @@ function recover(
 }
 
 /** Makes a session's large replies by their numbers, as far as the proxy can take them. */
-function largeReplies(
-  { parts }: SessionTable,
-  id: string,
-): (n: number) => Uint8Array | null {
+function largeReplies({ parts }: SessionTable, id: string): (n: number) => Uint8Array | null {
   const byNumber = parts.of(id)
   let room = RECOVERED_BYTES_MAX
   return number => {

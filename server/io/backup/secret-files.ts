@@ -1,8 +1,9 @@
 /** The files with the secrets of a store. No message repeats any of their content. */
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { parse } from 'ini'
 import { trim, upperCase } from '../../../shared/bytes/ascii.ts'
-import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
+import { plainText, saysNothing, unreadableText } from '../../../shared/config/edited-text.ts'
 import { systemReason } from '../../../shared/io/disk/config-files.ts'
 import { StoreError } from '../../backup/store.ts'
 
@@ -28,9 +29,10 @@ function linesOf(path: string): string[] {
   const stat = reading(path, () => statSync(path))
   if (!stat.isFile() || stat.size > FILE_BYTES_MAX)
     throw new StoreError(`${path} is not a file of at most 64 KiB`)
-  return plainText(reading(path, () => readFileSync(path, 'latin1')))
-    .split('\n')
-    .map(line => trim(line))
+  const text = plainText(reading(path, () => readFileSync(path, 'latin1')))
+  const unreadable = unreadableText(text)
+  if (unreadable !== null) throw new StoreError(`${path}: ${unreadable}`)
+  return text.split('\n').map(line => trim(line))
 }
 
 /** One on each line. */
@@ -72,22 +74,18 @@ function filesIn(directory: string): Map<string, string> {
   return new Map(present.map(name => [name, linesOf(join(directory, name))[0]!]))
 }
 
-/** The section `[default]`, or the only one. A comment may follow a heading, or a value after a blank. */
+/** The section `[default]`, or the only one, or the lines before any section, which may begin with `export`. */
 function profileIn(path: string): Map<string, string> {
-  const profiles = new Map<string, Map<string, string>>()
-  let profile = 'default'
-  for (const [at, line] of linesOf(path).entries()) {
-    if (line.startsWith('[')) {
-      const heading = /^\[([^\]]*)\]/.exec(line)?.[1]
-      if (heading === undefined)
-        throw new StoreError(`Line ${at + 1} of ${path} begins with [ and lacks the ]`)
-      profile = trim(heading).replace(/^profile[ \t]+/, '')
-    }
-    const [, name, , value] =
-      /^(?:export +)?(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2(?:[ \t]+[#;].*)?$/.exec(line) ?? []
-    if (name !== undefined) profiles.getOrInsert(profile, new Map()).set(upperCase(name), value!)
-  }
-  if (profiles.size > 1 && !profiles.has('default'))
-    throw new StoreError(`${path} has several profiles, and none is [default]`)
-  return profiles.get('default') ?? [...profiles.values()][0] ?? new Map()
+  const lines = linesOf(path)
+  // The parser would give the values after such a line to the section before it.
+  const odd = lines.findIndex(line => line.startsWith('[') && !line.endsWith(']'))
+  if (odd >= 0) throw new StoreError(`Line ${odd + 1} of ${path} begins with [ and does not end with ]`)
+  const file = parse(lines.join('\n'))
+  const sections = Object.values(file).filter(each => typeof each === 'object')
+  const usual =
+    file.default ?? file['profile default'] ?? (sections.length > 1 ? null : (sections[0] ?? file))
+  if (usual === null) throw new StoreError(`${path} has several profiles, and none is [default]`)
+  return new Map(
+    Object.entries(usual).map(([name, value]) => [upperCase(name.replace(/^export +/, '')), String(value)]),
+  )
 }

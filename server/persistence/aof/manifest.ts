@@ -7,7 +7,7 @@
 
 import { lowerCase, trim } from '../../../shared/bytes/ascii.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
-import { plainText, saysNothing } from '../../../shared/config/edited-text.ts'
+import { plainText, saysNothing, unreadableText } from '../../../shared/config/edited-text.ts'
 import { fromUtf8, quoteIfNeeded, splitArgs, utf8 } from '../../../shared/config/split-args.ts'
 
 export interface AofPart {
@@ -62,6 +62,8 @@ const SEQ = /^[1-9]\d{0,15}$/
 export function parseManifest(text: string): Manifest {
   const plain = plainText(text)
   if (trim(plain) === '') throw new ManifestError('Found an empty AOF manifest', 0, null)
+  const unreadable = unreadableText(plain)
+  if (unreadable !== null) throw new ManifestError(unreadable, 0, null)
   const found = new Found()
   for (const [i, line] of plain.split('\n').entries()) found.line(line, i + 1)
   return found.manifest()

@@ -4,7 +4,6 @@
  */
 import type { IncomingMessage } from 'node:http'
 import type { Post, PostRequest } from '../../journal/keeper/ports.ts'
-import { proxyEnvFor } from '../net/http-proxy.ts'
 
 const ANSWER_MS = 15_000
 const GONE = 410
@@ -49,7 +48,7 @@ function send(url: URL, given: PostRequest): Promise<IncomingMessage> {
     const signal = AbortSignal.timeout(ANSWER_MS)
     // A request that waits for a proxy's tunnel has no socket yet, and may not notice the signal.
     signal.addEventListener('abort', () => reject({ code: 'ABORT_ERR' }))
-    const agent = new Agent({ proxyEnv: proxyEnvFor(url), timeout: ANSWER_MS })
+    const agent = new Agent({ proxyEnv: process.env, timeout: ANSWER_MS })
     request(url, { method: 'POST', headers: headersOf(given), agent, signal })
       .on('socket', socket => socket.unref())
       .on('error', reject)

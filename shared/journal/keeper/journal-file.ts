@@ -20,9 +20,7 @@ const RETRY_MS = 10_000
 
 /** A line begins with its break, so that a torn one does not spoil the next. */
 function linesOf(entries: readonly JournalEntry[]): Buffer {
-  const lines = entries
-    .map(entry => JSON.stringify(entry))
-    .map(json => `\n${fingerprint(json)} ${json}`)
+  const lines = entries.map(entry => JSON.stringify(entry)).map(json => `\n${fingerprint(json)} ${json}`)
   return Buffer.from(lines.join(''))
 }
 

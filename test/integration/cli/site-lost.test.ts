@@ -37,7 +37,7 @@ const TEXT = 'ECHO lost-writes-2-100\nAPPEND k "a #b"\nAPPEND k c\n'
 
 test.each([
   ['a byte order mark and no last line end', `\ufeff${TEXT.trim()}`],
-  ['UTF-16', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`, 'utf16le')],
+  ['the line ends of Windows', TEXT.replaceAll('\n', '\r\n')],
   ['comments and a long line', `# checked\n\n${TEXT}# DEL k\nSET long ${'x'.repeat(3_000_000)}\n`],
 ])('text with %s is replayed', async (_, saved) => {
   writeFileSync(FILE, saved)

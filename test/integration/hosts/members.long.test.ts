@@ -1,7 +1,4 @@
-/* Hosts change as docs/hosts.md says, with real processes from the files of `holdfast init`. */
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -136,4 +133,3 @@ test('a failover leads back to Redis, but not to a learner', async () => {
   await it.stop(it.hosts, ['server'])
   expect(await it.holdfast('cli', 'append k w')).toBe('2')
 })
-

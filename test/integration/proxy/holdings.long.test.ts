@@ -1,8 +1,4 @@
-// Cursors and IDs behind a proxy, when the server restarts.
-import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { here, programOf } from '../../released/tree.ts'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import { plain } from '../../support/reply.ts'
 import { startProxy, startServer } from '../../support/servers.ts'

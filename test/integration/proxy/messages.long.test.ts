@@ -1,5 +1,3 @@
-/* Subscribers behind proxies that are processes. test/simulation/proxy/messages.test.ts has the single cases. */
-import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { handOver, replaceSilent, startAppliance, untilWhole } from '../../support/appliance.ts'
@@ -61,12 +59,12 @@ test('each message arrives once through a handover, a frozen primary and a kille
 })
 
 test('a restart of Redis, which has no marks, closes a subscriber', async () => {
- const first = await startServer('redis')
-    const proxy = await startProxy([await fixedSentinel(first.port)])
-    const subscriber = await proxy.connect(PATIENT)
-    await subscriber.send('SUBSCRIBE', 'news')
-    await first.kill9()
-    const second = await startServer('redis', { port: first.port })
-    await subscriber.untilClosed()
-    await Promise.all([proxy.kill9(), second.kill9()])
+  const first = await startServer('redis')
+  const proxy = await startProxy([await fixedSentinel(first.port)])
+  const subscriber = await proxy.connect(PATIENT)
+  await subscriber.send('SUBSCRIBE', 'news')
+  await first.kill9()
+  const second = await startServer('redis', { port: first.port })
+  await subscriber.untilClosed()
+  await Promise.all([proxy.kill9(), second.kill9()])
 })

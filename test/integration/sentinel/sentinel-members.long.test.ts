@@ -1,8 +1,5 @@
-/* Real processes go by the record, also beside a sentinel of Redis and one of the last release. */
-import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
-import { lastRelease, programOf } from '../../released/tree.ts'
 import { expect, test } from 'vitest'
+import { lastRelease, programOf } from '../../released/tree.ts'
 import { agreedPrimary, masterName, startAppliance, until, untilSettled } from '../../support/appliance.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startProxy, startSentinel } from '../../support/servers.ts'

@@ -10,9 +10,9 @@ const directory = mkdtempSync(join(tmpdir(), 'holdfast-édité-'))
 afterAll(() => removeDirectory(directory))
 
 const bytes = (text: string) => Buffer.from(text).toString('latin1')
-const notepad = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').toString('latin1')
+const notepad = (text: string) => bytes(`\ufeff${text}`)
 
-test('a server reads UTF-16, and CONFIG REWRITE keeps all of the file', async () => {
+test('a server reads a file with a byte order mark, and CONFIG REWRITE keeps all of the file', async () => {
   const config = notepad('# für später\r\nrequirepass voilà\r\nrename-command KEYS ""\r\nhz 20')
   const server = await startHoldfast({ config, directory })
   let client = await server.connect()
@@ -27,11 +27,10 @@ test('a server reads UTF-16, and CONFIG REWRITE keeps all of the file', async ()
   expect(plain(await client.send('AUTH', bytes('voilà')))).toBe('OK')
 })
 
-test.each([
-  ['a byte order mark', (text: string) => bytes(`\ufeff${text}`)],
-  ['UTF-16', notepad],
-])('a sentinel reads and rewrites a file with %s', async (_, save) => {
-  const sentinel = await startSentinel({ config: save('sentinel monitor città 127.0.0.1 1 2\r\n# mine\r\n') })
+test('a sentinel reads and rewrites a file with a byte order mark', async () => {
+  const sentinel = await startSentinel({
+    config: notepad('sentinel monitor città 127.0.0.1 1 2\r\n# mine\r\n'),
+  })
   const client = await sentinel.connect()
   expect(plain(await client.send('SENTINEL', 'SET', bytes('città'), 'quorum', '3'))).toBe('OK')
   await sentinel.kill9()

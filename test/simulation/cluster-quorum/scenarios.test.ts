@@ -58,7 +58,6 @@ describe('the mode', () => {
     expect(it.migrate(it.b[0], it.a[0], '16000 16000')).toContain(refusal)
   })
 
-
   test.each([
     [`GETKEYSINSLOT ${SLOT} 1`, `*1\r\n$1\r\n${KEY}`],
     [`COUNTKEYSINSLOT ${SLOT}`, ':1'],

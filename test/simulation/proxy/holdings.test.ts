@@ -2,12 +2,13 @@
  * Tries the claims of holdings.ts in a failover. Scripts, subscriptions and tracking have their own scenarios.
  * Simulated servers share a hash seed, so test/integration/server/cursors.test.ts has the scans of processes.
  */
-import { attachment } from './attachment.ts'
+
 import { describe, expect, test } from 'vitest'
 import { kindOf } from '../../../proxy/core/notable.ts'
 import { allCommands } from '../../../server/commands/all.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { VirtualClient } from '../world/client.ts'
+import { attachment } from './attachment.ts'
 import { HOLDINGS } from './holdings.ts'
 import { start } from './start.ts'
 

@@ -203,7 +203,6 @@ test('a replica keeps no more than the replies need', () => {
   expect(Math.round(kept.length / A.length)).toBe(1)
 })
 
-
 test('a client cannot number its requests anew', () => {
   const client = start().connect(`SET k ${A}`)
   client.send('PROXY 0')

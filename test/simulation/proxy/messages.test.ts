@@ -1,10 +1,11 @@
 /* Subscribers and caches behind a proxy, step by step. */
-import { attachment } from './attachment.ts'
+
 import { expect, test } from 'vitest'
 import { illness } from '../checkers/health.ts'
 import { setIllness } from '../quorum/status.ts'
 import { endOfReply, VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { attachment } from './attachment.ts'
 import { start as startProxied } from './start.ts'
 import { asResp2 } from './subscriber.ts'
 

@@ -1,9 +1,10 @@
 /* A proxy before three servers and three sentinels, step by step. */
-import { attachment } from './attachment.ts'
+
 import { expect, test } from 'vitest'
 import { breaks, FAMILIES } from '../scenarios/run-plan.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { attachment } from './attachment.ts'
 import { DOWN_AFTER_MS, start } from './start.ts'
 
 test('committed requests get their original replies, and the others run again', () => {

@@ -1,6 +1,5 @@
 /* Subscribers and publishers at a cluster's URL, while primaries fail and slots move. */
-import { expect, test, vi } from 'vitest'
-import { Outcomes } from '../../../proxy/core/outcomes.ts'
+import { expect, test } from 'vitest'
 import { idOf, PORT } from '../cluster/shards.ts'
 import { A, B, C, HOME, start } from './start.ts'
 import { delay, fail, heard, outcome, SCRIPT, type Setting, subscribeAt } from './subscribers.ts'
@@ -281,7 +280,6 @@ test('a move of slot 0 closes the subscribers, and its new shard keeps the messa
   expect(outcome(it, second)).toEqual(['2 3', 'missed-messages'])
 })
 
-
 test('a message that is published at the former owner of slot 0 closes the subscribers at the new one', () => {
   const it = start()
   const { connect, freezeMap, move, proxy, scene } = it
@@ -341,4 +339,3 @@ test('a subscriber of notifications stays when two primaries without slot 0 lose
   world.run(3000)
   expect(subscriber.isClosed).toBe(false)
 })
-

@@ -59,17 +59,19 @@ function saved<T>(content: string | Buffer, read: (path: string) => T): T {
 test.each([
   '\ufeff[other]\r\naws_access_key_id=no\r\n[default]\r\naws_access_key_id = id \r\naws_secret_access_key = s/=',
   '# ours\nexport AWS_ACCESS_KEY_ID="id"\nAWS_SECRET_ACCESS_KEY=\'s/=\'\n',
-  Buffer.from('\ufeff[only]\r\naws_access_key_id=id\r\naws_secret_access_key=s/=\r\n', 'utf16le'),
-  '[default] ; ours\naws_access_key_id=id # new\naws_secret_access_key="s/=" ; too\n[old] # note\naws_access_key_id=no',
-  '[\tprofile default ]\naws_access_key_id=id\naws_secret_access_key=s/=\n[profile old]#note\naws_access_key_id=no',
+  '[only]\r\naws_access_key_id=id\r\naws_secret_access_key=s/=\r\n',
+  '; ours\n[default]\naws_access_key_id=id # new\naws_secret_access_key="s/="\n[old]\naws_access_key_id=no',
+  '[profile default]\naws_access_key_id=id\naws_secret_access_key=s/=\n[profile old]\naws_access_key_id=no',
 ])('credentials as people save them, %#', content => {
   expect(saved(content, readCredentials)).toEqual({ accessKey: 'id', secretKey: 's/=', sessionToken: '' })
 })
 
-test('a heading of credentials that is cut short is refused', () => {
-  expect(() => saved('[default]\n[old\naws_access_key_id=no', readCredentials)).toThrow(
-    /^Line 2 of .* lacks the ]$/,
-  )
+test.each([
+  ['[default]\n[old\naws_access_key_id=no', /^Line 2 of .* does not end with ]$/],
+  ['[default]\n[old] # note\naws_access_key_id=no', /^Line 2 of .* does not end with ]$/],
+  [Buffer.from('\ufeff[default]\r\n', 'utf16le'), /UTF-16.*save the file as UTF-8$/],
+])('credentials that would be misread are refused, %#', (content, message) => {
+  expect(() => saved(content, readCredentials)).toThrow(message)
 })
 
 test('a key is the same however its file was saved, and a short one is refused without being shown', () => {

@@ -109,6 +109,15 @@ test.each<[RegExp, (response: ServerResponse) => unknown]>([
   expect(seen).toHaveLength(1)
 })
 
+test('a full page of names with references is listed as it was written', async () => {
+  const object = (n: number) =>
+    `<Contents><Key>one/0${n}&amp;&#x2B; </Key><ETag>&quot;a&#34;</ETag><Size>${n}</Size></Contents>`
+  const page = Array.from({ length: 1000 }, (_, n) => object(n)).join('')
+  const { options } = await mockHttp(response => response.end(`<ListBucketResult>${page}</ListBucketResult>`))
+  const listed = await openForTool(options).list('')
+  expect([listed.length, listed[1]]).toEqual([1000, { name: '01&+ ', bytes: 1 }])
+})
+
 test.each([
   ['failed', false, 30_000],
   ['unreachable', true, 30_000],

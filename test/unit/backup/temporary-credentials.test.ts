@@ -32,7 +32,9 @@ describe.each(['web-identity', 'pod-identity'])('%s', auth => {
     const fields = { AccessKeyId: 'id', SecretAccessKey: 'the-secret', Expiration }
     if (auth === 'pod-identity') return JSON.stringify({ ...fields, Token: `session-${count}` })
     const elements = Object.entries({ ...fields, SessionToken: `session-${count}` })
-    return `<Credentials>${elements.map(([name, text]) => `<${name}>${text}</${name}>`).join('')}</Credentials>`
+    const element = (name: string, text: string) => `<${name}>${text}</${name}>`
+    const credentials = element('Credentials', elements.map(([name, text]) => element(name, text)).join(''))
+    return element('AssumeRoleWithWebIdentityResponse', element('AssumeRoleWithWebIdentityResult', credentials))
   }
 
   test('the store and Amazon are reached through http_proxy, and the agent of the pod is not', async () => {
@@ -46,7 +48,7 @@ describe.each(['web-identity', 'pod-identity'])('%s', auth => {
     const get = async () => String(await new S3Store({ ...store.options, auth }).get('a'))
     expect([await get(), issuer.seen.length]).toEqual(['proxied', auth === 'pod-identity' ? 1 : 0])
     expect(proxy.seen.at(-1).url).toBe(`${store.endpoint}/shop/one/a`)
-    vi.stubEnv('no_proxy', '127.0.0.0/8')
+    vi.stubEnv('no_proxy', '127.0.0.1')
     expect(await get()).toBe('direct')
   })
 

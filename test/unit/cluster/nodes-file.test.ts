@@ -21,13 +21,13 @@ test('a file is written as it was read', () => {
   expect(formatNode(file.nodes[1]!, true)).toContain(' 10.0.0.1:8001@17001,one.example myself,master ')
 })
 
-test('line ends of Windows, a byte order mark, UTF-16, comments and blank lines change nothing', () => {
+test('line ends of Windows, a byte order mark, comments and blank lines change nothing', () => {
   const edited = `\xef\xbb\xbf${WRITTEN.replaceAll('\n', '\r\n\r\n')}`
   expect(parseNodesFile(edited, false)).toEqual(parseNodesFile(WRITTEN, false))
   const noted = `# moved\n${WRITTEN.replaceAll('\n', ' # a note\n\t').replace('vars', 'VARS')}`
   expect(parseNodesFile(noted, false)).toEqual(parseNodesFile(WRITTEN, false))
   const wide = Buffer.from(`\ufeff${WRITTEN}`, 'utf16le').toString('latin1')
-  expect(parseNodesFile(wide, false)).toEqual(parseNodesFile(WRITTEN, false))
+  expect(() => parseNodesFile(wide, false)).toThrow('UTF-16')
   expect(parseNodesFile('\n', false)).toBeNull()
 })
 

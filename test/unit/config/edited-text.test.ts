@@ -19,14 +19,19 @@ test.each([
   ['UTF-8 with a mark', Buffer.from(`\ufeff${text}`)],
   ['two files with marks', Buffer.from(`\ufeff${text.replace('\n', '\n\ufeff')}`)],
   ['carriage returns', Buffer.from(text.replaceAll('\n', '\r'))],
+])('%s is read', (_, saved) => {
+  expect(plainText(saved.toString('latin1'))).toBe(fromUtf8(text))
+})
+
+test.each([
   ['UTF-16LE', utf16(`\ufeff${text}`)],
   ['UTF-16BE', utf16(`\ufeff${text}`).swap16()],
   ['UTF-16LE without a mark', utf16(text)],
   ['UTF-16BE without a mark', utf16(text).swap16()],
   ['UTF-32LE', utf32(`\ufeff${text}`)],
   ['UTF-32BE', utf32(`\ufeff${text}`).swap32()],
-])('%s is read', (_, saved) => {
-  expect(plainText(saved.toString('latin1'))).toBe(fromUtf8(text))
+])('%s is refused with its cause', (_, saved) => {
+  expect(() => read({ a: saved.toString('latin1') })).toThrow(/a:1: .*UTF-16 or UTF-32/)
 })
 
 test.each([
@@ -45,8 +50,7 @@ test('included files may have a mark, and lack their last line feed', () => {
 
 test.each([
   [fromUtf8('é\u00a0x'), 'Column 2 has a non-breaking space (U+00A0)'],
-  ['port\xa01', 'Column 5 has a non-breaking space (U+00A0)'],
-  ['dir \x93x\x94', 'Column 5 has a typographic quote (U+201C)'],
+  [fromUtf8('dir \u201cx\u201d'), 'Column 5 has a typographic quote (U+201C)'],
   [fromUtf8('port \u200b1'), 'Column 6 has an invisible character (U+200B)'],
   [fromUtf8('max\u2013clients 1'), 'Column 4 has a typographic dash (U+2013)'],
 ])('the lookalike in %j is named', (line, message) => {

@@ -3,14 +3,12 @@ import { expect, test } from 'vitest'
 import { ConfigError, formatConfigError } from '../../../shared/config/error.ts'
 import { journalDirectives } from '../../../shared/config/journal.ts'
 import { readReceiver } from '../../../shared/config/webhook-url.ts'
-import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { systemClock, systemRandom } from '../../../shared/io/system.ts'
 import { ConditionWatch } from '../../../shared/journal/condition-watch.ts'
 import { JobWatch } from '../../../shared/journal/job-watch.ts'
 import { Journal, KIND_MAX, TOPIC_MAX } from '../../../shared/journal/journal.ts'
 import { Webhook } from '../../../shared/journal/keeper/webhook.ts'
 import { Recorder } from '../../../shared/journal/recorder.ts'
-
 
 /** It answers at once. */
 function newReceiver(refuses = (_: { topic: string }) => false) {
@@ -336,7 +334,13 @@ test('a start that fails at the webhook does not log its value', () => {
 test('an alarm that 0.7.0 has stored as one that holds has begun', () => {
   const [a, b] = [member('a'), member('b')]
   const condition = { code: 'single-point', address: '', state: 'began' }
-  const entry = a.record({ kind: 'condition', topic: 'single-point', severity: 'warning', text: '', condition })
+  const entry = a.record({
+    kind: 'condition',
+    topic: 'single-point',
+    severity: 'warning',
+    text: '',
+    condition,
+  })
   b.journal.merge([{ ...entry, condition: { ...condition, state: 'holds' } }])
   expect([b.states(), b.journal.digest]).toEqual([['began'], a.journal.digest])
 })

@@ -3,7 +3,6 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { post } from '../../../shared/io/journal/post.ts'
-import { proxyEnvFor } from '../../../shared/io/net/http-proxy.ts'
 
 async function listen(status: number, headers = {}) {
   const requests = []
@@ -55,32 +54,4 @@ test('goes through http_proxy, unless no_proxy names the host', async () => {
     ['/'],
     [receiver.url],
   ])
-})
-
-test.each([
-  ['example.com', 'hooks.example.com', true],
-  ['.example.com', 'example.com', true],
-  ['other.test EXAMPLE.com.', 'example.com', true],
-  ['example.com', 'badexample.com', false],
-  ['a.test, 10.0.0.0/8', '10.2.3.4', true],
-  ['10.0.0.0/16,10.2.3.4/x,3.4', '10.2.3.4', false],
-  ['::1', '[::1]', true],
-  ['fd00::/8', '[fd12::1]', true],
-  ['*', 'example.com', true],
-  [',', 'example.com', false],
-])('no_proxy "%s" and the host %s, as for curl', (list, host, isDirect) => {
-  vi.stubEnv('https_proxy', 'proxy.invalid:3128')
-  vi.stubEnv('no_proxy', list)
-  onTestFinished(() => void vi.unstubAllEnvs())
-  expect(proxyEnvFor(new URL(`https://${host}/`))?.https_proxy).toBe(
-    isDirect ? undefined : 'http://proxy.invalid:3128',
-  )
-})
-
-test('goes directly to a network of no_proxy', async () => {
-  const [receiver, proxy] = [await listen(200), await listen(200)]
-  vi.stubEnv('http_proxy', proxy.url)
-  vi.stubEnv('no_proxy', 'other.invalid 127.0.0.0/8')
-  await send(receiver.url)
-  expect([receiver.requests.length, proxy.requests.length]).toEqual([1, 0])
 })

@@ -8,7 +8,6 @@
  */
 import http from 'node:http'
 import https from 'node:https'
-import { proxyEnvFor } from '../../../../shared/io/net/http-proxy.ts'
 import { StoreError } from '../../../backup/store.ts'
 import { TransientError } from '../object-store.ts'
 import { Patience, type Watch } from '../patience.ts'
@@ -20,6 +19,8 @@ const PROGRESS_BYTES = 1024
 const ANSWER_BYTES_MAX = 16 * 2 ** 20
 const UNREACHABLE = /^E(CONNREFUSED|NOTFOUND|AI_AGAIN|ADDRNOTAVAIL|(HOST|NET)(UNREACH|DOWN))$/
 const BROKEN = /^E(CONNRESET|CONNABORTED|PIPE|TIMEDOUT|RR_PROXY_TUNNEL)$/
+
+type Protocol = typeof http | typeof https
 
 export interface HttpRequest {
   readonly method: string
@@ -42,6 +43,8 @@ export function isTransient(status: number): boolean {
 
 export class HttpClient {
   private readonly patience = new Patience(SILENCE_MS_MAX)
+  /** So that connections are used again. */
+  private readonly agents = new Map<Protocol, http.Agent>()
   private readonly signal: AbortSignal | undefined
 
   /** @param signal ends all requests */
@@ -58,7 +61,7 @@ export class HttpClient {
     const protocol = url.protocol === 'https:' ? https : http
     const headers = { ...asked.headers, ...(body && { 'content-length': body.length }) }
     const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>()
-    const agent = agentFor(asked, peer)
+    const agent = asked.isLocal ? protocol.globalAgent : this.agentFor(protocol, peer)
     const request = protocol.request(url, { method, headers, agent, signal: this.signal })
     const over = new AbortController()
     let copy: Promise<unknown> | null = null
@@ -96,23 +99,15 @@ export class HttpClient {
       over.abort()
     }
   }
-}
 
-/** By protocol and settings, so that connections through a proxy are used again. */
-const proxyAgents = new Map<string, http.Agent>()
-
-function agentFor({ url, isLocal }: HttpRequest, peer: string): http.Agent {
-  const { Agent, globalAgent } = url.protocol === 'https:' ? https : http
-  const proxyEnv = isLocal ? undefined : proxyEnvFor(url)
-  if (proxyEnv === undefined) return globalAgent
-  try {
-    return proxyAgents.getOrInsertComputed(
-      url.protocol + JSON.stringify(proxyEnv),
-      () => new Agent({ keepAlive: true, timeout: SILENCE_MS_MAX, proxyEnv }),
-    )
-  } catch {
-    // Node's message would quote the URL, which may have a password.
-    throw new StoreError(`Cannot reach ${peer}: ${url.protocol.slice(0, -1)}_proxy is not the URL of a proxy`)
+  private agentFor(protocol: Protocol, peer: string): http.Agent {
+    const options = { keepAlive: true, timeout: SILENCE_MS_MAX, proxyEnv: process.env }
+    try {
+      return this.agents.getOrInsertComputed(protocol, () => new protocol.Agent(options))
+    } catch {
+      // Node's message would quote the URL, which may have a password.
+      throw new StoreError(`Cannot reach ${peer}: http_proxy or https_proxy is not the URL of a proxy`)
+    }
   }
 }
 

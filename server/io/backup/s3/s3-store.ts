@@ -3,16 +3,19 @@
  * fails leaves nothing. A file of credentials is read for each request: whoever renews them need not tell us.
  */
 import { hash } from 'node:crypto'
+import { stringify } from 'node:querystring'
+import aws4 from 'aws4'
 import { type Listed, StoreError } from '../../../backup/store.ts'
 import { type ObjectStore, type StoreOptions, TransientError } from '../object-store.ts'
-import { readCredentials } from '../secret-files.ts'
+import { type Credentials, readCredentials } from '../secret-files.ts'
 import { type HttpAnswer, HttpClient, type HttpRequest, isTransient } from './http-client.ts'
-import { canonicalTarget, signed } from './signature.ts'
 import { TemporaryCredentials } from './temporary-credentials.ts'
-import { elementsIn, errorCodeIn, textIn } from './xml.ts'
+import { errorCodeIn, readXml } from './xml.ts'
 
 /** The most that S3 takes in one PUT. */
 const OBJECT_BYTES_MAX = 5 * 2 ** 30
+/** An error about a signature repeats the request, and a session token in it, several times. */
+const ERROR_BYTES_MAX = 64 * 1024
 const TRANSIENT_CODES = ['RequestTimeout', 'OperationAborted', 'BadDigest', 'IncompleteBody']
 
 interface Bucket {
@@ -38,6 +41,15 @@ export function bucketOf(options: StoreOptions): Bucket {
   const hasSubdomains = !/^([\d.]+|\[.*|localhost)$/.test(hostname)
   const virtual = `${name}.${host}`
   return { ...common, host: virtual, url: `${protocol}//${hasSubdomains ? virtual : host}${path}` }
+}
+
+function signed(request: HttpRequest, credentials: Credentials, region: string): HttpRequest {
+  const { method, url, body = '' } = request
+  const { accessKey: accessKeyId, secretKey: secretAccessKey, sessionToken } = credentials
+  const headers = { ...request.headers, 'x-amz-content-sha256': hash('sha256', body) }
+  const asked = { service: 's3', region, method, path: url.pathname + url.search, headers }
+  const signature = aws4.sign(asked, { accessKeyId, secretAccessKey, sessionToken })
+  return { ...request, headers: signature.headers as HttpRequest['headers'] }
 }
 
 export class S3Store implements ObjectStore {
@@ -69,18 +81,15 @@ export class S3Store implements ObjectStore {
     const query: Record<string, string> = { 'list-type': '2', delimiter: '/', 'max-keys': '1000', prefix }
     const listed: Listed[] = []
     for (const tokens = new Set(['']); ;) {
-      const page = String(await this.request('GET', '', {}, query))
-      if (!/<\/ListBucketResult>|<ListBucketResult[^<>]*\/>/.test(page)) break
-      for (const object of elementsIn(page, 'Contents'))
-        listed.push({
-          name: textIn(object, 'Key').slice(prefix.length),
-          bytes: Number(textIn(object, 'Size')),
-        })
-      for (const below of elementsIn(page, 'CommonPrefixes'))
-        listed.push({ name: textIn(below, 'Prefix').slice(prefix.length, -1), bytes: 0 })
-      if (textIn(page, 'IsTruncated') !== 'true')
+      const page = readXml(String(await this.request('GET', '', {}, query))).ListBucketResult
+      if (page === undefined) break
+      for (const { Key = '', Size } of page.Contents ?? [])
+        listed.push({ name: String(Key).slice(prefix.length), bytes: Number(Size) })
+      for (const { Prefix = '' } of page.CommonPrefixes ?? [])
+        listed.push({ name: String(Prefix).slice(prefix.length, -1), bytes: 0 })
+      if (page.IsTruncated !== 'true')
         return listed.filter(({ name }) => name !== '').sort((a, b) => (a.name < b.name ? -1 : 1))
-      const token = textIn(page, 'NextContinuationToken')
+      const token = String(page.NextContinuationToken ?? '')
       if (tokens.has(token)) break
       tokens.add(token)
       query['continuation-token'] = token
@@ -108,7 +117,8 @@ export class S3Store implements ObjectStore {
     const credentials = temporary
       ? await temporary.credentials()
       : credentialsFile && readCredentials(credentialsFile)
-    const url = new URL(bucket.url + canonicalTarget(key, query))
+    const url = new URL(bucket.url + key.split('/').map(encodeURIComponent).join('/'))
+    url.search = stringify(query)
     const plain = { ...more, method, url, headers: { ...more.headers, host: bucket.host } }
     const answer = await this.http.send(
       bucket.endpoint,
@@ -121,7 +131,7 @@ export class S3Store implements ObjectStore {
   private failure({ status, body }: HttpAnswer, key: string): StoreError {
     const { temporary, options } = this
     const { name: bucket, endpoint } = this.bucket
-    const code = errorCodeIn(body.toString('utf8', 0, 4096))
+    const code = errorCodeIn(body.toString('utf8', 0, ERROR_BYTES_MAX))
     const answered = `${endpoint} answers with status ${status} (${code})`
     if (isTransient(status) || TRANSIENT_CODES.includes(code)) return new TransientError(answered)
     if (code === 'NoSuchKey') return new StoreError(`s3://${bucket}/${key} is missing`, true)

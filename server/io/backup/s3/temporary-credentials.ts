@@ -7,7 +7,7 @@ import { checkEndpoint } from '../../../config/directives/backup.ts'
 import { type StoreOptions, TransientError } from '../object-store.ts'
 import { type Credentials, isToken, readToken } from '../secret-files.ts'
 import { type HttpClient, type HttpRequest, isTransient } from './http-client.ts'
-import { errorCodeIn, textIn } from './xml.ts'
+import { errorCodeIn, readXml } from './xml.ts'
 
 /** Credentials must outlast the request's way to the store. */
 const MARGIN_MS = 1000
@@ -51,8 +51,10 @@ const sts: Issuer = {
     const headers = { 'content-type': 'application/x-www-form-urlencoded' }
     return { method: 'POST', url: stsEndpoint(region), headers, body: Buffer.from(String(form)) }
   },
-  fieldsIn: xml =>
-    ['AccessKeyId', 'SecretAccessKey', 'SessionToken', 'Expiration'].map(name => textIn(xml, name)),
+  fieldsIn(xml) {
+    const given = readXml(xml).AssumeRoleWithWebIdentityResponse?.AssumeRoleWithWebIdentityResult?.Credentials
+    return ['AccessKeyId', 'SecretAccessKey', 'SessionToken', 'Expiration'].map(name => given?.[name])
+  },
 }
 
 const podAgent: Issuer = {

@@ -1,23 +1,41 @@
-/** Fields of the answers of S3 and STS. Those that we read have no attributes, and are not recursive. */
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
+/** The answers of S3 and STS. Anybody may have answered, so every element may be missing. */
+import { XMLParser } from 'fast-xml-parser'
 
-/** The content of each element of that name. */
-export function elementsIn(xml: string, name: string): string[] {
-  return xml
-    .split(`<${name}>`)
-    .slice(1)
-    .map(rest => rest.split(`</${name}>`, 1)[0]!)
+interface Answer {
+  readonly Error?: { readonly Code?: string }
+  readonly ErrorResponse?: Answer
+  readonly ListBucketResult?: {
+    readonly Contents?: readonly { readonly Key?: string; readonly Size?: string }[]
+    readonly CommonPrefixes?: readonly { readonly Prefix?: string }[]
+    readonly IsTruncated?: string
+    readonly NextContinuationToken?: string
+  }
+  readonly AssumeRoleWithWebIdentityResponse?: {
+    readonly AssumeRoleWithWebIdentityResult?: { readonly Credentials?: Readonly<Record<string, unknown>> }
+  }
 }
 
-/** Of the first such element; '' without one. */
-export function textIn(xml: string, name: string): string {
-  return (elementsIn(xml, name)[0] ?? '').replace(
-    /&(?:(amp|lt|gt|quot|apos)|#(\d{1,6}|x[\da-fA-F]{1,5}));/g,
-    (_, entity, number) => ENTITIES[entity] ?? String.fromCodePoint(Number(`0${number}`)),
-  )
+const parser = new XMLParser({
+  parseTagValue: false,
+  trimValues: false,
+  // Without it, references by number stay as they are.
+  htmlEntities: true,
+  isArray: name => name === 'Contents' || name === 'CommonPrefixes',
+})
+
+/** Empty if it is no whole XML. The parser's message would quote the answer. */
+export function readXml(xml: string): Answer {
+  try {
+    return parser.parse(xml, true)
+  } catch {
+    return {}
+  }
 }
 
 /** Of an error only the code is ever repeated: its message may quote the credentials. */
 export function errorCodeIn(xml: string): string {
-  return /^[A-Za-z.]{1,64}$/.exec(textIn(xml, 'Code'))?.[0] ?? 'an unknown error'
+  const answer = readXml(xml)
+  return (
+    /^[A-Za-z.]{1,64}$/.exec((answer.ErrorResponse ?? answer).Error?.Code ?? '')?.[0] ?? 'an unknown error'
+  )
 }

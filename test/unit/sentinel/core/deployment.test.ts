@@ -24,7 +24,9 @@ function primaryReports(core: Core, ...lines: string[]): void {
 }
 
 test.each(['', '# since 0.5: '])('a state file keeps the record, in lines that begin with "%s"', prefix => {
-  const lines = configLines(recorded().state).map(line => (line.includes('deployment') ? prefix + line : line))
+  const lines = configLines(recorded().state).map(line =>
+    line.includes('deployment') ? prefix + line : line,
+  )
   const text = formatSaved('sentinel.conf', 1, [], lines.join('\n'))
   const [state] = load(parseSaved('state', text).lines.map(({ argv }) => argv.join(' ')))
   expect(JSON.stringify(state.masters.get('m').record)).toBe(json(MEMBERS))
