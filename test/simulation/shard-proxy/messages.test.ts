@@ -130,7 +130,7 @@ test('the log has a message in a form that other replicas pass over', () => {
   world.run(50)
   const { replicationLog: log } = scene.owner(A)!.node.server
   // Redis and Valkey run a PUBLISH of their primary like any other.
-  const text = Buffer.from(log.read(log.end - 300, 300)).toString('latin1')
+  const text = Buffer.from(log.read(log.start, log.end - log.start)).toString('latin1')
   expect(text).toContain('$4\r\nPING\r\n$40\r\nholdfast-message 7:PUBLISH4:news6:secret\r\n')
 })
 
