@@ -10,10 +10,12 @@ const [MAJOR, MINOR] = [26, 9]
 
 const { node } = process.versions
 const [major = 0, minor = 0] = node.split('.').map(Number)
-const isOld = major < MAJOR || (major === MAJOR && minor < MINOR)
+const fault =
+  ((major < MAJOR || (major === MAJOR && minor < MINOR)) && `is Node ${node}`) ||
+  (!isBuiltin('node:ffi') && 'lacks node:ffi or has it switched off') ||
+  (!('Temporal' in globalThis) && 'lacks Temporal, which the builds of nodejs.org have')
 
-if (isOld || !isBuiltin('node:ffi')) {
-  const found = isOld ? `is Node ${node}` : 'lacks node:ffi or has it switched off'
-  console.error(`Holdfast needs Node ${MAJOR}.${MINOR} or later, but ${process.execPath} ${found}.`)
+if (fault) {
+  console.error(`Holdfast needs Node ${MAJOR}.${MINOR} or later, but ${process.execPath} ${fault}.`)
   process.exit(1)
 }

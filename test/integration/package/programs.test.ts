@@ -117,6 +117,11 @@ test.each(['cli/main', 'cli/server', 'cli/sentinel', 'server/main', 'sentinel/ma
   },
 )
 
+test('a Node without Temporal is told so', async () => {
+  const said = await run(node, ['--no-harmony-temporal', holdfast, '-v'])
+  expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining(`${needs} lacks Temporal`) })
+})
+
 test.each([
   ['24.20.0', false],
   ['26.8.2', false],
