@@ -67,8 +67,6 @@ const ABOUT_DATA: readonly string[] = [
 export class Divergence {
   /** The command that the replica could not apply; null while its data is its primary's. */
   command: string | null = null
-  /** Set by replication: whether the last primary that it connected to was Redis. */
-  isPrimaryRedis = false
   /** Set by replication: the data no longer matches its replication ID and offset. */
   onBegin: () => void = () => {}
   private onEnd: (() => void) | undefined

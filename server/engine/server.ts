@@ -170,6 +170,8 @@ export class Server {
   startedOnValkeyFiles = false
   /** The same for a peer with wide edges (`values/packed/edges.ts`). */
   startedOnWideFiles = false
+  /** Of the log that was loaded last (`persistence/path-rules.ts`). */
+  logHasRedisPaths = false
   /** Called by CONFIG RESETSTAT, to reset counters that are kept elsewhere. */
   readonly onResetStats: (() => void)[] = []
   /** Called when `busy` has changed; set by the gates. */

@@ -15,6 +15,7 @@ import { KeyDelay } from '../rdb/key-delay.ts'
 import type { ImageForm } from '../rdb/write/image.ts'
 import { type RdbSink, RdbWriter, type RdbWriterOptions } from '../rdb/write/rdb-writer.ts'
 import { fileDialect, KEPT_DIALECT, KEPT_EDGES, keepsValkeyDialect, WHOLE_DATABASES } from './file-dialect.ts'
+import { REDIS_PATHS } from './path-rules.ts'
 
 /** Longer strings are not compressed, in bytes: compressing one must not take longer than a slice. */
 const LZF_MAX = 64 * 1024
@@ -72,6 +73,7 @@ export function openRdb(
   if (keepsValkeyDialect(server)) writer.aux(KEPT_DIALECT.name, KEPT_DIALECT.value)
   if (server.startedOnWideFiles) writer.aux(KEPT_EDGES.name, KEPT_EDGES.value)
   if (server.inCluster) writer.aux(WHOLE_DATABASES.name, WHOLE_DATABASES.value)
+  writer.aux(REDIS_PATHS.name, REDIS_PATHS.value)
   writer.aux('aof-base', aofBase ? '1' : '0')
   // The next part says it too, but a loss of power may leave that one empty.
   const log = server.replicationLog

@@ -89,8 +89,6 @@ export class Handshake {
   /** The ID that PSYNC names; and the primary's branches, if our log is the beginning of its own. */
   asked: string
   branches: readonly Branch[] = []
-  /** The primary does not know REPLCONF version. */
-  isRedis = false
   private bulkLeft: number
   private info: string
   /** The primary has answered PING without a login. */
@@ -149,8 +147,8 @@ export class Handshake {
     // An appliance without a password can follow a server that has none, and does not know the nodes' user.
     if (step === 'auth' && this.isOpen && this.options.user === NODE_USER) return this.next()
     if (step === 'auth' && text[0] === '-') return failed(`Unable to AUTH to MASTER: ${shown(text)}`)
-    if (step === 'version') this.isRedis = text.startsWith('-ERR')
-    else if (text[0] === '-') {
+    // Redis does not know REPLCONF version.
+    if (step !== 'version' && text[0] === '-') {
       this.logger.notice(`(Non critical) Master does not understand REPLCONF ${step}: ${shown(text)}`)
     }
     return this.next()

@@ -120,7 +120,6 @@ export class Resync {
       events.leads()
       return events.failed(NOT_THE_LEADER, RETRY.first)
     }
-    this.wiring.server.divergence.isPrimaryRedis = this.handshake.isRedis
     switch (verdict.is) {
       case 'more':
         if (verdict.send !== null) events.send(verdict.send)

@@ -11,6 +11,7 @@ import type { Server } from '../../../server/engine/server.ts'
 import type { Database } from '../../../server/keyspace/database.ts'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
+import { hasRedisPaths } from '../../../server/persistence/path-rules.ts'
 import { RdbLoader } from '../../../server/persistence/rdb-loader.ts'
 import { RdbError } from '../../../server/rdb/rdb-error.ts'
 import { withView } from '../../../shared/bytes/view.ts'
@@ -135,6 +136,7 @@ export class Replay {
       advance(loader.push(bytes, 0, bytes.length))
     loader.finish()
     loader.takeLibraries()
+    this.server.logHasRedisPaths = hasRedisPaths(loader.auxiliary)
     this.server.metadata.replace(loader.metadata)
   }
 

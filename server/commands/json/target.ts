@@ -1,11 +1,12 @@
 /**
  * Finds the values that a write changes, and decides how it is logged.
  *
- * Clients get the rules of Redis. A log does not say who made a command, and replicas store and pass on its
- * bytes, so there a path that 0.3.0 accepts always has the rules of 0.3.0. A client's write is therefore
- * logged as it came only if both rules match the same values.
+ * Clients, streams and files get the rules of Redis. Only an append only file or a backup that may be from
+ * release 0.3.0 has that release's rules (persistence/path-rules.ts). A replica of 0.7.0 applies those to its
+ * stream, so a client's write is logged as it came only if both rules match the same values.
  */
-import { type Client, clientState } from '../../../shared/client/client.ts'
+import type { Client } from '../../../shared/client/client.ts'
+import { hasOldPaths } from '../../persistence/path-rules.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { JsonError, workAllowed } from '../../values/json/limits.ts'
 import type { Path } from '../../values/json/path.ts'
@@ -22,36 +23,34 @@ export interface Target {
 
 const COMPARISON_SPARE_WORK = 4096
 
-/** Each link or file gets one warning. */
+/** Each file gets one warning. */
 const warned = new WeakSet<Client>()
 
 export function targetOf(ctx: NodeContext, text: JsonText, path: Path): Target {
   const { client, server } = ctx
   const { loggedSteps } = path
-  const isFromLog = loggedSteps !== null && !hasLimits(ctx)
-  const steps = isFromLog ? loggedSteps : path.steps
+  const isOld = loggedSteps !== null && hasOldPaths(server, client)
+  const steps = isOld ? loggedSteps : path.steps
   const before = text.work
   const target = { steps, matches: selectOnce(text, steps), scopeOf: null }
-  if (isFromLog) {
+  if (isOld) {
     if (!warned.has(client) && !agrees(text, target, path.steps, workAllowed(text.length))) mayDiffer(ctx)
     return target
   }
-  if (!server.replicationLog.active) return target
+  if (!server.replicationLog.active || (loggedSteps !== null && !hasLimits(ctx))) return target
   // The comparison is not charged, so that a request has the same limit with and without a log.
   const allowed = 4 * (before - text.work) + COMPARISON_SPARE_WORK
   const isPortable = !path.isNew && (loggedSteps === null || agrees(text, target, loggedSteps, allowed))
   return isPortable ? target : { ...target, scopeOf: path.scopeOf }
 }
 
-/** A write from a log has matched other values than it would in Redis. */
-function mayDiffer({ client, server: { divergence, keyspace, logger } }: NodeContext): void {
+/** A write from a file has matched other values than it would in Redis. */
+function mayDiffer({ client, server }: NodeContext): void {
   warned.add(client)
-  logger.warning(
-    'A JSON write from the master or a file was applied by the path rules of Holdfast 0.3.0, and Redis ' +
-      'would match other values. If Redis made it, our data differs until a full resynchronization.',
+  server.logger.warning(
+    'A JSON write in a file was applied by the path rules of Holdfast 0.3.0, and Redis would match other ' +
+      'values. If Redis wrote that file, load an RDB file instead.',
   )
-  if (keyspace.state.isReplica && divergence.isPrimaryRedis && client.has(clientState.master))
-    divergence.begin('json-path')
 }
 
 /** A value that the path names twice changes once. */

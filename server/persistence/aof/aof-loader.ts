@@ -24,6 +24,7 @@ import { DOES_NOT_FIT, isLackOfRoom, ROOM_ADVICE } from '../../memory/reserve.ts
 import { RdbError, tooManyDatabases } from '../../rdb/rdb-error.ts'
 import { noteWriter } from '../file-dialect.ts'
 import { clientOfFile } from '../inline-commands.ts'
+import { clientsOfLogs, hasRedisPaths, REDIS_PATHS } from '../path-rules.ts'
 import { RdbLoader } from '../rdb-loader.ts'
 import type { StreamPlace } from '../rdb-start.ts'
 import { writtenAt } from './annotations.ts'
@@ -110,6 +111,7 @@ export class AofLoader implements EntryTaker {
     this.engine = engine
     server.sessionTable.discard()
     this.client = clientOfFile(server)
+    clientsOfLogs.add(this.client)
     this.head = ''
     this.reader = new AofReader(this)
     this.valid = 0
@@ -231,6 +233,7 @@ export class AofLoader implements EntryTaker {
       this.offset = image.aofOffset
       this.reach(this.reader.at)
       image.takeLibraries()
+      this.engine.server.logHasRedisPaths = hasRedisPaths(image.auxiliary)
       this.engine.server.metadata.replace(image.metadata)
       this.engine.server.sessionTable.replace(image.auxiliary.get(SESSIONS_FIELD))
       this.engine.server.sincePromotion.replace(image.auxiliary.get(CHANGED_FIELD))
@@ -303,6 +306,7 @@ export class AofLoader implements EntryTaker {
 
   takeAnnotation(line: Args, end: number): void {
     if (line.text(0).startsWith(CRC)) this.check.line(-1, end)
+    if (line.text(0) === REDIS_PATHS.line) this.engine.server.logHasRedisPaths = true
     this.isInFrame = false
     const time = this.until === Number.POSITIVE_INFINITY ? 0 : writtenAt(line)
     if (this.firstTimestamp === 0) this.hasUndated = this.commandsTaken > 0

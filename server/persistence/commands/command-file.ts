@@ -10,6 +10,7 @@ import { offsetLine } from '../aof/place-line.ts'
 import type { Disk } from '../disk.ts'
 import type { ImageFile } from '../image-file.ts'
 import { beginFile, type FileEvents, type FileNames, type Opening } from '../open-image.ts'
+import { REDIS_PATHS } from '../path-rules.ts'
 import { commandForm } from './command-image.ts'
 import { CommandWriter } from './command-writer.ts'
 
@@ -39,6 +40,7 @@ function commandImage(server: Server, byWorker: boolean): Opening {
     })
     const { replicated, end } = server.replicationLog
     if (server.store.bool('aof-timestamp-enabled')) writer.ascii(annotation(now))
+    writer.ascii(`${REDIS_PATHS.line}\r\n`)
     for (const entry of server.metadata.all()) {
       const request = requestOf({ does: 'SET', ...entry })
       writer.request(2, 'PING')

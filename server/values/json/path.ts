@@ -20,7 +20,7 @@ export interface Path {
   readonly steps: readonly Step[]
   /** For a projection, such as `$.a + 1`: makes the array of its results. Matches of `steps` come first. */
   readonly project: ((document: JsonText) => JsonText) | null
-  /** What the path means in a log, if that may be something else. */
+  /** What the path means by the rules of 0.3.0, if that may be something else. */
   readonly loggedSteps: readonly Step[] | null
   /** Whether an older replica would refuse it. */
   readonly isNew: boolean

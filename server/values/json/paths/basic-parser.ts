@@ -1,6 +1,6 @@
 /**
  * The paths of release 0.3.0, with its rules for filters and negative indexes. These differ a little from
- * those of Redis (docs/types/json.md), and serve only for logs (commands/json/target.ts).
+ * those of Redis (docs/types/json.md), and serve only for that release's logs (commands/json/target.ts).
  */
 import { isSame } from '../compare.ts'
 import { type Filter, type Match, ROOT, type Selector, type Step, select } from '../select.ts'

@@ -1,7 +1,11 @@
 // The paths of Redis 8.10: their results, their limits, and what a write with one logs.
 import { beforeEach, expect, it, vi } from 'vitest'
 import { jsonCommands } from '../../../../server/commands/json/index.ts'
+import { AofLoader } from '../../../../server/persistence/aof/aof-loader.ts'
+import { openRdb } from '../../../../server/persistence/rdb-start.ts'
+import { latin1 } from '../../../../shared/bytes/text.ts'
 import { clientState } from '../../../../shared/client/client.ts'
+import { encodeRequest } from '../../../../shared/resp/request.ts'
 import { ServerRoom } from '../server-room.ts'
 
 const PARCELS = [
@@ -101,16 +105,52 @@ it.each([
   expect(room.logged().join('; ')).toBe(logged)
 })
 
-it('a log has the rules of 0.3.0, with one warning where those of Redis differ', () => {
-  const warning = vi.spyOn(room.server.logger, 'warning')
+/** The rules of 0.3.0 leave the third parcel out of the first write, and the first out of the second. */
+const DISPUTED = ['JSON.NUMINCRBY d $.p[?@.to!="Oslo"].id 10', 'JSON.NUMINCRBY d $.p[-4,1].id 10']
+const [BY_REDIS, BY_OLD_RULES] = ['[11,22,13]', '[1,22,3]']
+
+it("a primary's stream has the rules of Redis", () => {
   const primary = room.connect()
   primary.set(clientState.master)
-  room.say('JSON.NUMINCRBY d $.p[?@.id!=1].id 10', primary)
-  expect(warning).not.toHaveBeenCalled()
-  room.say('JSON.NUMINCRBY d $.p[?@.to!="Oslo"].id 10', primary)
-  room.say('JSON.NUMINCRBY d $.p[-4,1].id 10', primary)
-  expect(get('$..id')).toBe('[1,32,13]')
-  expect(warning.mock.calls).toEqual([[expect.stringContaining('path rules of Holdfast 0.3.0')]])
+  for (const request of DISPUTED) room.say(request, primary)
+  expect(get('$..id')).toBe(BY_REDIS)
+})
+
+/** An empty image with these auxiliary fields, and without a checksum. */
+function image(...fields: string[]): string {
+  const strings = fields.map(
+    (text, at) => `${at % 2 ? '' : '\xfa'}${String.fromCharCode(text.length)}${text}`,
+  )
+  return `REDIS0011${strings.join('')}\xff${'\0'.repeat(8)}`
+}
+
+function ownImage(): string {
+  let text = ''
+  openRdb(room.server, (chunk, length) => void (text += latin1(chunk, 0, length)), null).eof()
+  return text
+}
+
+it.each([
+  ['an image of Redis', () => image('redis-ver', '8.8.0'), BY_REDIS],
+  ['an image of Valkey', () => image('valkey-ver', '9.1.0'), BY_REDIS],
+  ['an image of ours', ownImage, BY_REDIS],
+  ['commands of ours', () => '#PATHS:redis\r\n', BY_REDIS],
+  ['an image of 0.3.0', () => image('redis-ver', '7.2.4'), BY_OLD_RULES],
+  ['commands of 0.3.0', () => '', BY_OLD_RULES],
+])('a log whose base is %s has the rules of its writer', (_, base, ids) => {
+  const loaded = new ServerRoom({}, jsonCommands)
+  const warning = vi.spyOn(loaded.server.logger, 'warning')
+  const requests = [`JSON.SET d $ {"p":[${PARCELS}]}`, ...DISPUTED].map(each =>
+    encodeRequest(each.split(' ')),
+  )
+  for (const part of [Buffer.from(base(), 'latin1'), Buffer.concat(requests)]) {
+    const loader = new AofLoader(loaded.engine)
+    loader.push(part, 0, part.length)
+    loader.finish()
+  }
+  expect(loaded.raw(['JSON.GET', 'd', '$..id'])).toContain(ids)
+  const warnings = ids === BY_REDIS ? [] : [[expect.stringContaining('path rules of Holdfast 0.3.0')]]
+  expect(warning.mock.calls).toEqual(warnings)
 })
 
 it('bounds depth and work, and takes long chains and lists', () => {
