@@ -1,7 +1,8 @@
 /* Rare ways in which a record could cost data or a vote. Each has a switch in test/rules/areas/members.ts. */
 import { expect, test } from 'vitest'
 import { Site } from '../sites/site.ts'
-import { entryOf, Recorded } from './recorded.ts'
+import { entryOf } from './record.ts'
+import { Recorded } from './recorded.ts'
 import { Trio } from './trio.ts'
 
 test('a member of a dissolved set binds no later voters', () => {

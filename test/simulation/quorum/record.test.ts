@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
-import { entryOf, Recorded } from './recorded.ts'
+import { entryOf } from './record.ts'
+import { Recorded } from './recorded.ts'
 import { Trio } from './trio.ts'
 
 const hostsOf = servers => servers.map(({ host }) => host)

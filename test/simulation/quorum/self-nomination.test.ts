@@ -3,7 +3,8 @@ import { expect, test } from 'vitest'
 import { illness } from '../checkers/health.ts'
 import { DOWN_AFTER_MS, start } from '../proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
-import { entryOf, Recorded } from './recorded.ts'
+import { entryOf } from './record.ts'
+import { Recorded } from './recorded.ts'
 import { Trio } from './trio.ts'
 
 const named = (world, { host }) =>

@@ -3,6 +3,7 @@ import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
+import { entryOf, found, foundingOf, ID, lacksRecord } from './record.ts'
 
 /** For scenarios in which an operator accepts a loss of power. */
 export const WAITING = 'quorum-writes receipt\nquorum-after-power-loss wait'
@@ -10,16 +11,57 @@ export const WAITING = 'quorum-writes receipt\nquorum-after-power-loss wait'
 export class Trio {
   readonly world = new World(1)
   readonly servers: Machine[] = []
-  private readonly config: string
+  private config: string
 
-  /** Returns when the replicas are in sync, and in the sync set if the configuration asks for one. */
+  /**
+   * Returns when the replicas are in sync. If the configuration asks for quorum writes, all servers are then the
+   * voters of a record, and in its sync set. With a `deployment-id` in it, the founding is left to the caller.
+   */
   constructor(config = 'quorum-writes receipt', count = 3) {
-    this.config = `appendonly yes\n${config}\n`
+    const founds = lacksRecord(config)
+    this.config = `appendonly yes\n${founds ? `deployment-id ${ID}\n` : ''}${config}\n`
     for (let i = 0; i < count; i++) this.add()
-    // Without sentinels, a new primary listens for earlier members before it founds a set.
-    this.world.run(/quorum-writes (?!no)/.test(config) ? 1750 : 500)
+    this.world.run(500)
+    if (!founds) return
+    found(this.world, this.servers)
+    this.world.run(1000)
   }
 
+  /** Gives servers that run without a `deployment-id` one, and their record. */
+  record(): void {
+    this.config += `deployment-id ${ID}\n`
+    for (const server of this.servers) this.demand(server, `CONFIG SET deployment-id ${ID}`, 'CONFIG REWRITE')
+    this.world.run(500)
+    found(this.world, this.servers)
+    this.world.run(500)
+  }
+
+  founding(voters = this.servers, generation = 1): string {
+    return foundingOf(voters, [], generation)
+  }
+
+  /** Asks for the next version of the record, and returns the reply. */
+  change(primary: Machine, members: object[]): string | null {
+    const { record } = primary.node.deployment
+    const next = { ...record, version: record.version + 1, members }
+    return this.ask(primary, `DEPLOYMENT SET ${JSON.stringify(next)}`)
+  }
+
+  /** Makes these servers the voters, as soon as the leader accepts that. */
+  list(voters = this.servers): void {
+    for (let n = 0; n < 100; n++, this.world.run(50)) {
+      const isUp = voters.every(({ node }) => node !== undefined)
+      if (isUp && this.change(this.leader(), voters.map(each => entryOf(each))) === '+OK') return
+    }
+    throw new Error(`the record is refused\n${this.world.trace.slice(-40).join('\n')}`)
+  }
+
+  /** The hosts in a server's sync set. */
+  setOf({ node }: Machine): string[] {
+    return node.quorum.set.members.map(({ host }) => host).sort()
+  }
+
+  /** The new server is in no record. */
   add(more = ''): Machine {
     const index = this.servers.length
     this.servers.push(this.world.boot(`10.0.1.${index + 1}`, this.configOf(index) + more))

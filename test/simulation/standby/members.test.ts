@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { bareTarget } from '../../../cli/core/connect/target.ts'
 import { operate } from '../../../cli/core/operation/operation.ts'
 import { votersOf } from '../../../shared/replication/deployment.ts'
-import { entryOf } from '../quorum/recorded.ts'
+import { entryOf } from '../quorum/record.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import { Pair } from './pair.ts'
 

@@ -1,5 +1,4 @@
 /* Two sites of three real servers each, without sentinels, for scenarios that are written step by step. */
-import { entryOf } from '../quorum/recorded.ts'
 import { Trio } from '../quorum/trio.ts'
 import type { Machine } from '../world/machine.ts'
 
@@ -33,14 +32,9 @@ export class Pair extends Trio {
       return server
     })
     this.servers.push(...servers)
-    this.insist(servers[0], this.founding(id, servers))
+    this.insist(servers[0], this.founding(servers))
     this.world.run(1000)
     return servers
-  }
-
-  founding(id: string, servers: Machine[]): string {
-    const members = servers.map(each => entryOf(each))
-    return `DEPLOYMENT FOUND ${JSON.stringify({ id, generation: 1, version: 1, members })}`
   }
 
   joining(standby = this.west): string {

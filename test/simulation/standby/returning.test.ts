@@ -34,7 +34,7 @@ function estranged(): Pair {
 function foundAnew(it: Pair, id: 'east' | 'west'): void {
   for (const each of it[id]) each.kill()
   it.restartEmpty(...it[id])
-  it.insist(it[id][0], it.founding(id, it[id]))
+  it.insist(it[id][0], it.founding(it[id]))
   it.world.run(300)
 }
 
@@ -151,7 +151,7 @@ test('A greeting does not break up a founding', () => {
   const greeting = JSON.stringify(it.west[0].node.pairing.site.greeting())
   for (const each of it.servers) each.kill()
   it.restartEmpty(...it.east)
-  it.connect(primary).send(it.founding('east', it.east))
+  it.connect(primary).send(it.founding(it.east))
   it.world.runUntil(() => founder.node.deployment.record !== null)
   const site = founder.node.pairing.open()
   site.greetings.hear(greeting)
@@ -183,7 +183,7 @@ function foundAfterGreeting(isRestored: boolean): void {
     logTogether(quorum, () => server.metadata.set('site', 'record', JSON.stringify(greeting.record)))
   const client = it.connect(primary)
   it.world.run(1000)
-  client.send(it.founding('east', it.east))
+  client.send(it.founding(it.east))
   const site = founder.node.pairing.open()
   site.greetings.hear(JSON.stringify(greeting))
   site.review()
@@ -203,7 +203,7 @@ function foundWithoutStandby(lose: (it: Pair) => void): Pair {
   const it = Pair.joined()
   const [primary] = it.east
   it.restartEmpty(...it.east)
-  const founding = it.founding('east', it.east)
+  const founding = it.founding(it.east)
   expect(it.ask(primary, `${founding} ACCEPT-LOSS`)).toMatch(/stop 10.1.1.1:6379, /)
   lose(it)
   it.world.run(5000)

@@ -190,7 +190,7 @@ test('A site that has lost data does not overwrite its standby', () => {
   const it = Pair.joined()
   it.restartEmpty(...it.east)
   expect(it.ask(it.east[0], 'QUORUM ACCEPT-LOSS'), 'an accepted loss').toMatch(/the standby has later data/)
-  expect(it.ask(it.east[0], it.founding('east', it.east))).toMatch(/one of two sites/)
+  expect(it.ask(it.east[0], it.founding(it.east))).toMatch(/one of two sites/)
   it.order(it.west[0], 'PROMOTE')
   it.untilFollowing(it.east)
   expect(it.ask(it.east[0], 'GET k')).toContain('first')
