@@ -113,14 +113,6 @@ export class Startup {
       })
       await this.settle()
     })
-    // On the running servers, because their state files count for more than their configuration.
-    if (mode !== undefined && mode !== this.mode) {
-      const job = isCluster ? switchClusterMode : switchMode
-      if (this.takesWrites) await this.operate<unknown>(op => job(op, mode), { title: 'quorum-writes' })
-      else
-        console.log(`${setting(words, 'quorumWrites', mode)} has no effect, since this site is not active.`)
-      await this.settle()
-    }
     // An appliance of an earlier release also serves if this fails. After a downgrade the servers still have
     // the record in their state, but the sentinels lack the ID.
     if (!this.hasRecord || (!isCluster && configuredId(this.plan) === undefined)) {
@@ -130,6 +122,14 @@ export class Startup {
         : this.onRecord(op => found(op, { id, members })))
       if (failure instanceof Mistake) tell(spelled(`the members are not recorded. ${failure.message}`))
       else tell('the members are recorded now')
+      await this.settle()
+    }
+    // On the running servers, because their state files count for more than their configuration.
+    if (mode !== undefined && mode !== this.mode) {
+      const job = isCluster ? switchClusterMode : switchMode
+      if (this.takesWrites) await this.operate<unknown>(op => job(op, mode), { title: 'quorum-writes' })
+      else
+        console.log(`${setting(words, 'quorumWrites', mode)} has no effect, since this site is not active.`)
       await this.settle()
     }
     if (standbyOf !== undefined && observer.siteRole === null) {

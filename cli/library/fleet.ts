@@ -20,8 +20,7 @@ export abstract class Fleet<Options extends api.ApplianceOptions> {
   readonly servers: TestNode[] = []
   readonly sentinels: TestNode[] = []
   protected readonly proxies: TestNode[] = []
-  /** None where a test defines its own users: the default user may lack the right to found. */
-  protected readonly deploymentId: string
+  protected readonly deploymentId: string = randomBytes(8).toString('hex')
   readonly #given: Options
   readonly #workspace = new Workspace()
   readonly #reservations: Reservation[] = []
@@ -29,7 +28,6 @@ export abstract class Fleet<Options extends api.ApplianceOptions> {
   #stopped: Promise<void> | undefined
 
   constructor(given: Options) {
-    this.deploymentId = (given.config?.aclfile ?? given.config?.user) ? '' : randomBytes(8).toString('hex')
     this.#given = given
   }
 

@@ -59,14 +59,6 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
     await primary.restart()
     for (let i = 0; i < replicas; i++)
       await this.add('server', password, { ...config, replicaof: [host, primary.port] })
-    if (this.deploymentId === '') {
-      await this.startAll()
-      // Without a record, sentinels that start earlier learn of the replicas only with their second INFO.
-      await this.until('The replicas did not connect', async op => {
-        const connected = (await question(op.connections, primary)).info?.followers ?? 0
-        return connected >= replicas || `the primary has ${connected}`
-      })
-    }
     const sentinel = this.#monitoring(primary, Math.floor(sentinels / 2) + 1)
     const journal = Object.fromEntries(
       Object.entries(this.given.config ?? {}).filter(([name]) => isOfJournal(name)),
@@ -159,7 +151,6 @@ export class SentinelAppliance extends Fleet<api.ApplianceOptions> implements ap
   }
 
   async #found(): Promise<void> {
-    if (this.deploymentId === '') return
     const members = membersFor([...this.servers, ...this.sentinels, ...this.proxies])
     await this.run('The appliance was not founded', op => found(op, { members }))
   }

@@ -4,7 +4,7 @@
  * safe whatever the sentinels do. Their task is to choose a candidate when no server leads, and always to end
  * up naming the one that does. All of it follows from INFO; nothing is stored.
  */
-import { DOWN_AFTER, KNOWN_SERVERS, MERELY_UP } from '../../shared/replication/hello.ts'
+import { DOWN_AFTER } from '../../shared/replication/hello.ts'
 import { listedMembers } from '../../shared/replication/sync-set-summary.ts'
 import { helloCommand, type Step } from './context.ts'
 import { clockSkew, currentAddress, hasCurrentInfo, sameAddress, serversOf } from './state.ts'
@@ -45,9 +45,9 @@ export function quorumReport(
 }
 
 /**
- * A founder reports a provisional set and goes down for good. The other members have not heard of that set,
- * or abandon it, and we would wait for them to elect a leader. So we drop the report when half of its members
- * have since said that they have no set. One that has lost its disk cannot say so: it has a new ID.
+ * A founder reports its new set and goes down for good. The other members have not heard of that set, and we
+ * would wait for them to elect a leader. So we drop the report when half of its members have since said that
+ * they have no set. One that has lost its disk cannot say so: it has a new ID.
  */
 export function forgetAbandonedSets(master: Master): void {
   const servers = serversOf(master)
@@ -64,23 +64,6 @@ export function forgetAbandonedSets(master: Master): void {
 
 function hasSet({ quorum }: Instance): boolean {
   return quorum !== null && quorum.generation > 0
-}
-
-/**
- * A primary loses its disk while another server with the data is down, and would found an empty sync set. So
- * we tell it how many servers may have the data, and it waits for all (server/quorum/founding.ts). One
- * that we have never heard may be long gone, and counts only if the primary is empty.
- */
-export function tellKnownServers(step: Step, master: Master, founder: Instance): void {
-  const isEmpty = !founder.holdsKeys && !founder.loading
-  const isAwaited = (server: Instance): boolean => (server.infoRefresh === 0 ? isEmpty : hasSet(server))
-  const known = serversOf(master).filter(each => (hasCurrentInfo(each) && !each.sdown) || isAwaited(each))
-  // A server may be known under two addresses.
-  const count = `${KNOWN_SERVERS}${new Set(known.map(server => server.runId || server)).size}`
-  const hasMore = (server: Instance): boolean =>
-    isAwaited(server) || (isEmpty && (server.holdsKeys || server.loading))
-  for (const text of known.some(hasMore) ? [count] : [count, count + MERELY_UP])
-    step.send(founder, 'hello', [helloCommand(master, founder, text)])
 }
 
 /** A member stands for election by itself after several times our down-after (follow-leader.ts). */

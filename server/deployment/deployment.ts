@@ -101,6 +101,7 @@ export class Deployment implements Roster {
     const { kept, quorum, server } = this
     const hasQuorum = governs(quorum.memberState.set) || server.settings.quorumWrites !== 'no'
     if (hasQuorum && server.store.bool('cache-mode')) return NO_CACHE
+    this.voters = votersIn(kept)
     if (kept === null || kept.id === this.id) return null
     if (this.id !== '') {
       return (
@@ -207,7 +208,7 @@ export class Deployment implements Roster {
     const { record, state, told } = this
     if (state === told.state && record === told.record) return
     this.told = { state, record }
-    this.voters = record && votersOf(record).map(({ id = '', host, port }) => ({ id, host, port }))
+    this.voters = votersIn(record)
     if (state === 'unfounded' && !server.inCluster) server.logger.notice(`Deployment: ${NO_RECORD}.`)
     server.pubsub.publish(latin1Bytes(HELLO_CHANNEL), latin1Bytes(ROLE_CHANGED))
   }
@@ -346,4 +347,8 @@ export class Deployment implements Roster {
     const memberId = memberIdOf(this.quorum, this, peer)
     return this.voters?.some(({ id }) => id === memberId) ?? true
   }
+}
+
+function votersIn(record: DeploymentRecord | null): Member[] | null {
+  return record && votersOf(record).map(({ id = '', host, port }) => ({ id, host, port }))
 }

@@ -222,7 +222,7 @@ export class Health {
     } else if (state === 'pending') yield { code: 'sync-set-pending', detail: trouble! }
     else if (state === 'isolated' && !quorum.isStopped && !status.loading)
       yield { code: 'writes-stalled', detail: 'it waits for members that work on a long command' }
-    else if (state === 'leader' && status.rival === null) {
+    else if (state === 'leader') {
       const waitMs = this.progress.unconfirmedMs
       const missing = status.members.filter(each => !confirmsWrites(each))
       if ((refusal !== null && !this.parts.pairing.site?.hold) || waitMs >= STALLED_MS) {

@@ -1,6 +1,5 @@
 /** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
-import { nameOf } from '../peers/address.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { confirmsWrites, type QuorumStatus } from '../quorum/status.ts'
 import { governs, majority, type SyncSet } from '../quorum/sync-set.ts'
@@ -41,16 +40,8 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     ofQuorum((quorum, s) => troubleOf(s.quorumStatus) ?? quorum.founding.refusedReplica),
   ),
   field(
-    'quorum_absent_servers',
-    ofQuorum(({ founding }) => founding.census.absent || null),
-  ),
-  field(
     'quorum_obstacle',
     ofQuorum((_, { quorumStatus }) => quorumStatus.foundingObstacle?.kind ?? null),
-  ),
-  field(
-    'quorum_rival_members',
-    ofQuorum(({ rivals }) => rivals.other?.members.map(nameOf).join(',') ?? null),
   ),
   field(
     'quorum_replaced_backup',

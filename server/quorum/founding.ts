@@ -1,7 +1,7 @@
 /**
- * What may keep a primary from founding a sync set; bootstrap.ts and `automatic/` do the founding. A replica
- * or sentinel that does not know quorum writes could cause a promotion without an election. So a primary
- * founds no set while it has one, and turns such replicas away later.
+ * What may keep a primary from founding a sync set; bootstrap.ts does the founding. It needs the record of its
+ * members. And a replica or sentinel that does not know quorum writes could cause a promotion without an
+ * election, so a primary founds no set while it has one, and turns such replicas away later.
  */
 
 import { SENTINEL_LIBRARY } from '../../shared/replication/hello.ts'
@@ -9,7 +9,6 @@ import type { QuorumMode } from '../config/settings.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Replication } from '../replication/replication.ts'
 import { mayChangeRole } from '../replication/rights.ts'
-import { Census } from './automatic/census.ts'
 import { NO_ROSTER, type Roster } from './roster.ts'
 import type { Shard } from './shard.ts'
 import type { SiteRules } from './site-rules.ts'
@@ -26,10 +25,18 @@ export function isForeign({ knowsQuorum, port, rdbOnly }: ReplicaPeer): boolean 
   return !knowsQuorum && port !== 0 && !rdbOnly
 }
 
+/** For a server with quorum writes, which has a sync set or waits for one. */
+export function lackOfRecord(hasSet: boolean): string {
+  const command = '"holdfast members found"'
+  return hasSet
+    ? `the sync set has no record of its members, so no server can join or leave it until you run ${command}`
+    : `quorum writes need a record of the members, which ${command} makes`
+}
+
 export interface Obstacle {
   readonly text: string
   /** Of those that have a remedy of their own. */
-  readonly kind?: 'foreign' | 'too-few'
+  readonly kind?: 'foreign' | 'no-record'
 }
 
 export class Founding {
@@ -38,11 +45,10 @@ export class Founding {
   /** Null without a second site. */
   site: SiteRules | null = null
   roster: Roster = NO_ROSTER
-  readonly census: Census
   private refusal = ''
   private refusedAt = Number.NEGATIVE_INFINITY
   private loggedAt = Number.NEGATIVE_INFINITY
-  private readonly replication: Pick<Replication, 'isReplica' | 'primary' | 'server' | 'wiring'>
+  private readonly replication: Pick<Replication, 'primary' | 'server'>
   private readonly now: () => number
   private readonly file: Pick<StateFile, 'obstacle'>
 
@@ -50,7 +56,6 @@ export class Founding {
     this.file = file
     this.replication = replication
     this.now = now
-    this.census = new Census(replication, now, this)
   }
 
   /** What keeps this primary from founding a set, or null. */
@@ -64,10 +69,9 @@ export class Founding {
     if (replica) return { text: replica, kind: 'foreign' }
     if (mode === 'fsync' && !server.store.bool('appendonly'))
       return { text: "the mode fsync needs 'appendonly yes'" }
-    const isCounted = this.roster.id === ''
-    const lack = (isCounted ? this.census : this.roster).obstacle()
-    if (lack !== null)
-      return isCounted && this.census.areTooFew ? { text: lack, kind: 'too-few' } : { text: lack }
+    if (this.roster.id === '') return { text: lackOfRecord(false), kind: 'no-record' }
+    const lack = this.roster.obstacle()
+    if (lack !== null) return { text: lack }
     const sentinel = this.foreignSentinel()
     return sentinel === null ? null : { text: sentinel, kind: 'foreign' }
   }

@@ -10,7 +10,7 @@ import { epochHistoryOf } from './core/epoch-history.ts'
 import type { EpochStart, MemberState } from './core/member-state.ts'
 import type { Heartbeat } from './messages.ts'
 import type { Witness } from './state-file.ts'
-import { isRatified } from './sync-set.ts'
+import { governs } from './sync-set.ts'
 
 /** The checksum file has little room. */
 const ID_CHARS = 8
@@ -36,7 +36,7 @@ export class LostWrites {
   review(state: MemberState, stream: string = state.replid): void {
     const { confirmation, replicationLog } = this.server
     const { dataEpoch, intact, replid, set } = state
-    if (set === null || !isRatified(set)) return
+    if (!governs(set)) return
     const setId = set.id.slice(0, ID_CHARS)
     const known = this.sumFile.commit?.[0] === setId ? this.sumFile.commit : undefined
     // Until our log has reached the new epoch, that leader may still be replaced by one that has our writes.

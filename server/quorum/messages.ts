@@ -39,8 +39,6 @@ const preVote = record({
   ...envelope.fields,
   kind: oneOf(['probe', 'join']),
   set: orNull(syncSet),
-  /** See `automatic/rivals.ts`. */
-  rival: optional(syncSet),
 })
 export interface PreVote extends Infer<typeof preVote> {}
 
@@ -95,8 +93,6 @@ const receipt = record({
   waiting: flag,
   /** The host that the request came from. */
   seen: word,
-  /** It will never take the provisional set in the request (automatic/founder.ts). Release 0.3 omits it. */
-  declines: optional(assumed<boolean>()),
   /** See `Durability.lacksSync`. Release 0.3 omits it. */
   lacksSync: optional(assumed<true>()),
 })

@@ -91,7 +91,6 @@ export class Observer {
         return { connection: peer.client.id, received: peer.received, address }
       }),
       voters: roster.voters,
-      minServers: roster.voters?.length ?? store.number('quorum-min-servers'),
       isAnnounced: store.bool('replica-announced'),
       leaseMs: store.number('quorum-lease'),
       timeoutMs: settings.quorumTimeoutMillis,

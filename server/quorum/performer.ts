@@ -12,7 +12,7 @@ import type { Shard } from './shard.ts'
 import type { StateFile } from './state-file.ts'
 import type { Retention } from './stream.ts'
 import type { Survivors } from './survivors.ts'
-import { governs, type SyncSet } from './sync-set.ts'
+import type { SyncSet } from './sync-set.ts'
 
 interface Shell {
   readonly server: Server
@@ -138,12 +138,12 @@ export class Performer {
     })
   }
 
-  private promote({ founding, shard: last }: SyncSet): void {
+  private promote({ shard: last }: SyncSet): void {
     const { replication, server } = this.shell
     const shard = last && this.shell.shard?.succeed(last)
     server.divergence.end()
     if (replication.isReplica()) replication.promote()
-    else if (!founding || !replication.backlogActive()) replication.branch(this.usedReplid)
+    else replication.branch(this.usedReplid)
     // Without a backlog, the first replica's full sync would begin a new history, and so change the
     // replication ID that names this epoch. So the history begins here.
     if (!replication.backlogActive()) server.replicationLog.beginHistory()
@@ -160,7 +160,7 @@ export class Performer {
     this.shell.replication.wiring.failovers.heartbeat()
     commit.advance(beat.commit)
     this.shell.replication.wiring.catchUp.hear(beat.end)
-    if (governs(beat.set)) this.shell.retention.keepFrom(beat.needed ?? beat.commit)
+    this.shell.retention.keepFrom(beat.needed ?? beat.commit)
     commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
   }
 }

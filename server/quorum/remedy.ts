@@ -74,7 +74,6 @@ export class Remedy {
     const listed = status.set?.members.find(({ id }) => id === me.id)
     const cli = `holdfast cli ${hostAndPort(me.host || listed?.host || '127.0.0.1', me.port)}`
     const acceptHere = `${cli} quorum accept-loss`
-    if (status.rival !== null) return `If that is this one, run "${acceptHere}".`
     const known = this.sentinels()
     this.sentinel = known.find(each => isSame(each, this.sentinel)) ?? known[0]
     const { sentinel } = this
@@ -86,12 +85,8 @@ export class Remedy {
       const accept = shard?.givingUp ?? (sentinel && atSentinel('failover --accept-loss', sentinel))
       return acceptingWith(accept ?? there ?? acceptHere)
     }
-    const { remedy } = OWN_CONDITIONS[state === 'forming' ? 'sync-set-forming' : 'no-leader']
-    if (state === 'forming') {
-      if (status.absentServers > 0) return remedy
-      if (obstacle !== 'too-few' || shard?.hasSlots === false) return null
-      return `Start the other servers; if there are none, run "${cli} config set quorum-min-servers 1".`
-    }
+    if (state === 'forming') return null
+    const { remedy } = OWN_CONDITIONS['no-leader']
     const hasMoved = listed !== undefined && listed.port !== me.port
     // The bus finds the members again, or says what to do.
     if (hasMoved && shard !== null && state !== 'isolated') return null

@@ -3,7 +3,7 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Member } from './sync-set.ts'
 
 export interface Roster {
-  /** `deployment-id`; without one, sync sets are founded automatically. */
+  /** `deployment-id`; '' without one. */
   readonly id: string
   /** Null without a record. */
   readonly voters: readonly Member[] | null

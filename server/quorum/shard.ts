@@ -4,11 +4,8 @@ import type { ShardRecord } from '../cluster/core/ownership/shard-schema.ts'
 export interface Shard {
   /** Whether the bus has this server in the role that the sync set has given it. */
   readonly isSettled: boolean
-  readonly hasSlots: boolean
   /** What keeps this primary from founding a sync set, or null. */
   obstacle(): string | null
-  /** Of this primary's shard: the nodes that a new sync set has to wait for, with this one. */
-  knownServers(): number
   /** The command that lets this shard go on with the data that is left. */
   givingUp(): string
   /** The record of this primary as it is now. */

@@ -20,13 +20,13 @@ import { writeAll } from '../../shared/disk/background-file.ts'
 import { EVIDENCE, faultOfRead, sumOf } from '../../shared/disk/checked-text.ts'
 import { SavedFile } from '../../shared/disk/saved-file.ts'
 import { type Done, FileError, type Files, type OpenFile } from '../../shared/ports/files.ts'
-import { parsed } from '../../shared/replication/schema.ts'
 import type { KeptFile, Summed } from '../engine/damage.ts'
 import type { Server } from '../engine/server.ts'
 import type { KnownCommit } from '../persistence/aof/checksums.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { NO_BYTES } from '../persistence/files/running-sum.ts'
-import { type MemberState, memberState } from './core/member-state.ts'
+import type { MemberState } from './core/member-state.ts'
+import { readState } from './stored-state.ts'
 
 const FILE_BYTES_MAX = 64 * 1024
 const SUMMED = /^\{"format":"(\w{8})( (\d+)( sealed)?",.*)/s
@@ -96,7 +96,7 @@ export class StateFile {
     if (Number(saves) < this.sumFile.saves) return this.setAside('it lacks its last saves')
     this.saves = Number(saves ?? 0)
     this.hadSums = hasSums !== undefined
-    const state = parsed(line, memberState)
+    const state = readState(line)
     const isLater = isRight || (sum === undefined && /^\{"format":[2-9]/.test(line))
     return state ?? (isLater ? this.refusal() : this.setAside('it cannot be parsed'))
   }

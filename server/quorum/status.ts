@@ -3,7 +3,6 @@
 import { EXPIRED } from '../../shared/health/certificates.ts'
 import type { QuorumMode } from '../config/settings.ts'
 import type { Address } from '../peers/address.ts'
-import type { Rivals } from './automatic/rivals.ts'
 import type { QuorumState } from './core/events.ts'
 import type { Core } from './core/step.ts'
 import type { Founding, Obstacle } from './founding.ts'
@@ -33,9 +32,8 @@ export interface QuorumStatus {
   /** Also one that does not govern; `members` is empty then. */
   readonly set: SyncSet | null
   readonly members: readonly MemberStatus[]
-  readonly hasRecord: boolean
-  /** The number of voters in the deployment's record, or else `quorum-min-servers`. */
-  readonly minServers: number
+  /** The number of voters in the deployment's record; null without one. */
+  readonly voters: number | null
   readonly epoch: number
   readonly dataEpoch: number
   readonly intact: boolean
@@ -61,10 +59,6 @@ export interface QuorumStatus {
   readonly refusedReplica: string | null
   /** An error that another server answers to our requests, without its '-'. */
   readonly refusal: { readonly address: Address; readonly error: string } | null
-  /** The set that disputes the deployment with ours. */
-  readonly rival: SyncSet | null
-  /** On a primary that has started without a set: the servers of its deployment that do not follow it. */
-  readonly absentServers: number
   /** Another member that has lately reported later data than ours. */
   readonly memberAhead: Address | null
   /** Whether a majority has lately reported that it counts in an election. */
@@ -74,7 +68,7 @@ export interface QuorumStatus {
   /** Another server with which TLS fails, because its certificate or ours has expired. */
   readonly expiredAt: Address | null
   /** Null without a cluster. `givingUp` is the command that lets it go on with the data that is left. */
-  readonly shard: { readonly givingUp: string; readonly hasSlots: boolean } | null
+  readonly shard: { readonly givingUp: string } | null
   /** Of the last QUORUM ACCEPT-LOSS, Unix ms; 0: none since the start. */
   readonly lossAcceptedAt: number
   /** Number of requests that got NOREPLICAS. */
@@ -86,7 +80,6 @@ interface Sources {
   readonly core: Core
   readonly founding: Founding
   readonly links: Pick<MemberLinks, 'all'>
-  readonly rivals: Rivals
   readonly survivors: Survivors
   readonly admission: { readonly refused: number }
   readonly lossAcceptedAt: number
@@ -98,7 +91,6 @@ export function statusOf({
   founding,
   links,
   lossAcceptedAt,
-  rivals,
   state,
   survivors,
 }: Sources): QuorumStatus {
@@ -108,10 +100,10 @@ export function statusOf({
   const { election, leader } = core.leadership
   const { shard } = founding
   const founds = !facts.isReplica && (state === 'pending' || state === 'forming')
-  const hasRecord = founding.roster.voters !== null
+  const voters = founding.roster.voters?.length ?? null
   // A server also asks its former primary, which may belong to the other site.
   const matters = (address: Address): boolean =>
-    !hasRecord || !governs(set) || set.members.some(member => sameAddress(member, address))
+    !governs(set) || set.members.some(member => sameAddress(member, address))
   const link = links.all().find(each => each.failure?.startsWith('-') && matters(each.address))
   const canElect = set !== null && survivors.canElect(set, core.follower.report(false, ''))
   return {
@@ -120,8 +112,7 @@ export function statusOf({
     self,
     set,
     members: governs(set) ? set.members.map(member => memberStatus(core, member)) : [],
-    hasRecord,
-    minServers: facts.setting.minServers,
+    voters,
     epoch,
     dataEpoch,
     intact,
@@ -140,8 +131,6 @@ export function statusOf({
     foreignSentinel: leader && founding.foreignSentinel(),
     refusedReplica: founding.refusedReplica,
     refusal: link === undefined ? null : { address: link.address, error: link.failure!.slice(1) },
-    rival: rivals.other,
-    absentServers: founding.census.absent,
     memberAhead: survivors.ahead(set, { dataEpoch, offset: facts.complete }),
     canElect,
     isHalted:
@@ -150,7 +139,7 @@ export function statusOf({
       core.follower.leader === null &&
       survivors.isHalted(set, core.follower.hasLost ? self.id : null),
     expiredAt: links.all().find(each => EXPIRED.test(each.failure ?? ''))?.address ?? null,
-    shard: shard && { givingUp: shard.givingUp(), hasSlots: shard.hasSlots },
+    shard: shard && { givingUp: shard.givingUp() },
     lossAcceptedAt,
     refusedRequests: admission.refused,
   }

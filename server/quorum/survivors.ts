@@ -8,7 +8,7 @@ import type { Address } from '../peers/address.ts'
 import { CALLER_MS } from './core/context.ts'
 import { isRecoverable } from './core/recovery.ts'
 import { compareData, type Position, type Report } from './messages.ts'
-import { governs, isRatified, mostMembers, type SyncSet } from './sync-set.ts'
+import { governs, mostMembers, type SyncSet } from './sync-set.ts'
 
 interface Heard {
   readonly address: Address
@@ -51,7 +51,7 @@ export class Survivors {
   isLeaderless(): boolean {
     this.forgetOld()
     const isLed = ({ report: { leader, leading, set } }: Heard): boolean =>
-      (leading || leader !== null) && set !== null && isRatified(set)
+      (leading || leader !== null) && governs(set)
     return this.byId.size > 0 && !this.byId.values().some(isLed)
   }
 

@@ -9,7 +9,6 @@
  */
 import {
   address,
-  anyString,
   count,
   flag,
   type Infer,
@@ -34,7 +33,6 @@ export const member = record({
 })
 export interface Member extends Infer<typeof member> {}
 
-const addressName = where(anyString, name => name.length <= 512)
 
 export const syncSet = record({
   /** Random, and the same in all versions. */
@@ -48,22 +46,14 @@ export const syncSet = record({
    * Rises when a set replaces another: after an accepted loss or a recovery, or when the mode is on again.
    */
   generation: count,
-  /** The addresses of its first members, and the origin of a rival that it has replaced (`Rivals`). */
-  founders: optional(where(listOf(addressName), list => list.length <= MEMBERS_MAX)),
-  absorbed: optional(id),
   /** The epoch and the ID of the leader that made this version. */
   epoch: count,
   leader: id,
   version: count,
   /** `no`: the set was dissolved, and is kept to tell members that have not heard of it. */
   mode: oneOf(QUORUM_MODES),
-  /** The first stage of automatic founding (automatic/adapter.ts). Such a set confirms and elects nothing. */
-  founding: flag,
-  /**
-   * Equal to `epoch` while the set `isProvisional`. A leader of release 0.3 knows no such stage, and serves.
-   * It would pass a flag on unchanged, but this number ceases to match with its election.
-   */
-  provisionalIn: optional(count),
+  /** Release 0.7 reads no set without this field. */
+  founding: oneOf([false]),
   /** It will be dissolved as soon as a majority knows that, so that no election can go on with it. */
   ending: flag,
   leaseMs: count,
@@ -78,22 +68,7 @@ export interface SyncSet extends Infer<typeof syncSet> {}
 
 /** Whether the set decides who is the primary. */
 export function governs(set: SyncSet | null): set is SyncSet {
-  return set !== null && set.mode !== 'no' && !set.founding
-}
-
-/** Whether the set governs, but has confirmed no write, and may yet be abandoned (`Founder`). */
-export function isProvisional(set: SyncSet): boolean {
-  return set.provisionalIn === set.epoch && governs(set)
-}
-
-/** Whether the founding is complete, so that the set may confirm writes. */
-export function isRatified(set: SyncSet): boolean {
-  return governs(set) && !isProvisional(set)
-}
-
-/** The set as the winner of an election takes it over. */
-export function ledBy(set: SyncSet, leader: string, epoch: number): SyncSet {
-  return { ...set, epoch, leader, provisionalIn: isProvisional(set) ? epoch : undefined }
+  return set !== null && set.mode !== 'no'
 }
 
 export function isMember({ members }: SyncSet, id: string): boolean {
@@ -125,7 +100,7 @@ export function reachedByMajority(set: SyncSet, reached: (id: string) => number)
 
 /** Whether `a` replaces `b`. Nothing replaces a dissolved set but a later generation. */
 export function replaces(a: SyncSet, b: SyncSet): boolean {
-  if (a.id !== b.id) return (a.origin === b.origin || a.absorbed === b.origin) && a.generation > b.generation
+  if (a.id !== b.id) return a.origin === b.origin && a.generation > b.generation
   if (a.mode === 'no' || b.mode === 'no') return b.mode !== 'no'
   return a.epoch === b.epoch ? a.version > b.version : a.epoch > b.epoch
 }

@@ -2,15 +2,15 @@
 
 import type { OwnCode } from '../../shared/health/own-conditions.ts'
 import { nameOf } from '../peers/address.ts'
+import { lackOfRecord } from './founding.ts'
 import type { QuorumStatus } from './status.ts'
 import { majority } from './sync-set.ts'
 
 /** The condition of a server that neither leads nor follows a leader with all its data. */
-export function conditionOf({ isHalted, leader, rival, state }: QuorumStatus): OwnCode {
+export function conditionOf({ foundingObstacle, isHalted, leader, state }: QuorumStatus): OwnCode {
   if (state === 'isolated' || state === 'outsider') return 'outside-sync-set'
-  if (rival !== null) return 'rival-sync-sets'
   if (isHalted) return 'possible-loss'
-  if (state === 'forming') return 'sync-set-forming'
+  if (state === 'forming') return foundingObstacle?.kind === 'no-record' ? 'not-founded' : 'sync-set-forming'
   return state === 'follower' && leader !== null ? 'not-intact' : 'no-leader'
 }
 
@@ -20,12 +20,6 @@ export function troubleOf(status: QuorumStatus): string | null {
   if (state === 'off') return null
   if (status.loading) return 'the data is being loaded'
   if (saveFailure !== null) return `the state file cannot be written: ${saveFailure}`
-  if (status.rival !== null) {
-    return (
-      'servers that had lost their disks have founded a second sync set, and both sets have confirmed ' +
-      'writes: run QUORUM ACCEPT-LOSS on the server whose data counts'
-    )
-  }
   if (state === 'outsider') return 'the replicas have a sync set that this server has lost or never had'
   if (state === 'pending' && status.isReplica) return 'the primary has not taken this server into a sync set'
   if (state === 'pending' || state === 'forming') {
@@ -46,9 +40,8 @@ function troubleOfLeader(status: QuorumStatus): string | null {
     if (answering >= needed) return 'the members have not renewed the lease in time'
     return `${answering} of ${length} members answer, ${needed} are needed${failedLink(status)}`
   }
-  const least = status.minServers
-  const wanted = status.hasRecord ? 'voters' : 'servers (quorum-min-servers)'
-  if (length < least) return `the sync set has only ${length} of ${least} ${wanted}`
+  if (status.voters === null) return lackOfRecord(true)
+  if (length < status.voters) return `the sync set has only ${length} of ${status.voters} voters`
   return status.foreignSentinel
 }
 

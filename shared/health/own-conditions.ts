@@ -202,14 +202,6 @@ const OF_A_PROCESS = {
     sheds: 'always',
     alert: 'HoldfastWritesRefused',
   },
-  'rival-sync-sets': {
-    severity: 'critical',
-    cause: 'Two sync sets have confirmed writes',
-    remedy: 'Send QUORUM ACCEPT-LOSS to the server whose data should survive.',
-    writes: 'refused',
-    unready: true,
-    alert: 'HoldfastNoLeader',
-  },
   'possible-loss': {
     severity: 'critical',
     cause: 'Most members may have lost writes',

@@ -24,7 +24,6 @@ const SEEN_BETTER: ReadonlySet<string> = new Set<Code>([
   'sync-refused',
   'not-founded',
   'outsider',
-  'rival-sync-sets',
   'possible-loss',
   'outside-sync-set',
   'no-leader',

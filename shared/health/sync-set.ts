@@ -3,17 +3,15 @@
 import { IF_GONE, lossOfPower } from '../replication/remedies.ts'
 import {
   byLatestData,
-  type ServerInfo,
   type SyncSetSummary,
   unrecoverable,
 } from '../replication/sync-set-summary.ts'
-import { keyCount } from './fields.ts'
 import { isBlank } from './listing.ts'
 import { answerOf, infosOf, type Observation } from './observation.ts'
 import { acceptingWith } from './own-conditions.ts'
 import { runsUnseen } from './process.ts'
 import { type Problems, problem } from './verdict.ts'
-import { count, shellWord } from './words.ts'
+import { shellWord } from './words.ts'
 
 /** Why a member confirms no writes, by its state. */
 const ABSENCES = new Map([
@@ -21,25 +19,6 @@ const ABSENCES = new Map([
   ['syncing', 'is catching up'],
   ['left', 'has left the sync set or lost its state, and the leader has not dropped it yet'],
 ])
-
-/** Null unless two sync sets have confirmed writes; no tool can know whose count. */
-export function disputeIn(servers: readonly ServerInfo[]): string | null {
-  const parties = byLatestData(servers).filter(({ info }) => info!.quorum_rival_members !== undefined)
-  if (parties.length === 0) return null
-  const choices = [...new Set(parties.map(({ info }) => info!.quorum_rival_members))].map(rivals => {
-    const side = parties.filter(({ info }) => info!.quorum_rival_members === rivals)
-    const { address, info } = side.find(each => each.info!.quorum_state === 'leader') ?? side[0]!
-    return `"holdfast cli ${address} quorum accept-loss" (${count(keyCount(info!), 'key')})`
-  })
-  // The sentinels may know only one side.
-  const unseen = parties[0]!
-    .info!.quorum_rival_members!.split(',')
-    .filter(each => !parties.some(({ address }) => address === each))
-  if (choices.length === 1 && unseen.length > 0)
-    choices.push(`the same on a member of the other set (${unseen.join(', ')})`)
-  const what = 'Two sync sets have confirmed writes, and the data of one must be discarded'
-  return `${what}. Keep that of one server with ${choices.join(' or ')}.`
-}
 
 /** For a server that has started from the RDB file at `path`, and got the data of its sync set instead. */
 export function replacedBackup(server: string, path: string): string {
@@ -65,15 +44,12 @@ export function* ofQuorumWrites(
     return
   // No sync set comes before the record, whose lack is a condition of its own.
   if (set.generation === 0 && isBlank(primary)) return
-  const dispute = disputeIn(infosOf({ servers }))
-  if (dispute !== null) yield problem('rival-sync-sets', null, dispute, { remedy: '' })
-  else if (state === 'serving') yield* whileServing(servers, set)
+  if (state === 'serving') yield* whileServing(servers, set)
   else if (state === 'pending') {
     yield problem('sync-set-pending', where, `Writes are asynchronous until there is a sync set: ${trouble}.`)
   } else if (state === 'forming') {
-    const isSmall = primary?.quorum_obstacle === 'too-few' || primary?.quorum_absent_servers
     const facts = `Writes are refused until there is a sync set: ${trouble}.`
-    yield problem('sync-set-forming', where, facts, isSmall ? {} : { remedy: '' })
+    yield problem('sync-set-forming', where, facts, { remedy: '' })
   } else if (primary?.role === 'master' && primary.quorum_state === undefined && !isBlank(primary)) {
     const what = `The primary ${where} has quorum writes off, but other servers have a sync set`
     const holders = servers.filter(server => Number(answerOf(server)?.quorum_generation) > 0)

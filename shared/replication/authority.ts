@@ -51,6 +51,6 @@ function doubtIn(info: Fields): string | null {
   const { quorum_state: quorum = 'pending', site_role: site } = info
   if (site === 'sealed' || site === 'candidate' || info.site_doubt)
     return info.site_trouble || 'its site is not serving'
-  const serves = quorum === 'pending' || (quorum === 'leader' && info.quorum_rival_members === undefined)
+  const serves = quorum === 'pending' || quorum === 'leader'
   return serves ? null : info.quorum_trouble || `its quorum state is ${quorum}`
 }

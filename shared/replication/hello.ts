@@ -27,19 +27,10 @@ export const STUCK_EVENT = '+stuck-request'
 /** A server that has not answered since is shown as busy for this long after a signal. */
 export const BUSY_SHOWN_MS = 1000
 
-/** Published on the channel, with a number, by a sentinel on a primary that is about to found a sync set. */
-export const KNOWN_SERVERS = 'known-servers '
-/**
- * Follows the number if those servers count only because they are up, not for their data. Release 0.3 ignores
- * such a message, so the plain one is sent first.
- */
-export const MERELY_UP = ' up'
-
-/**
- * Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows
- * another. It begins like a count of servers, which the sentinels of earlier releases skip without a warning.
- */
-export const DOWN_AFTER: string = `${KNOWN_SERVERS}down-after `
+/** Begins what a sentinel publishes on the channel for a server. Other sentinels skip it. */
+export const FOR_SERVER = 'known-servers '
+/** Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows another. */
+export const DOWN_AFTER: string = `${FOR_SERVER}down-after `
 
 /** The library name of a sentinel's connections that knows quorum writes; others rule the mode out. */
 export const SENTINEL_LIBRARY = 'holdfast-sentinel'

@@ -23,7 +23,7 @@ export interface SyncSetSummary {
   readonly mode: string
   /**
    * `serving` with a leader, `leaderless` without, and `halted` if none can be elected whichever members
-   * return. `pending` and `forming` have no ratified set yet; the first takes asynchronous writes.
+   * return. `pending` and `forming` have no set yet; the first takes asynchronous writes.
    */
   readonly state: 'serving' | 'leaderless' | 'halted' | 'pending' | 'forming'
   /** In the words of a server; null if nothing is wrong. */
@@ -94,16 +94,6 @@ export function byLatestData<Server extends ServerInfo>(servers: readonly Server
   )
 }
 
-/** The leader of a provisional set, which waits for a founder; unless a server has another set. */
-export function provisionalLeader(holders: readonly ServerInfo[]): ServerInfo | undefined {
-  return holders.find(
-    server =>
-      server.info!.quorum_state === 'forming' &&
-      numberIn(server, 'quorum_lease_ms') > 0 &&
-      holders.every(({ info }) => shareSyncSet(server.info!, info!)),
-  )
-}
-
 /** Whether the other's log is the beginning of this server's, which has more. */
 function hasAllOf(server: ServerInfo, other: ServerInfo): boolean {
   const offset = numberIn(other, 'master_repl_offset')
@@ -124,8 +114,7 @@ function hasAllOf(server: ServerInfo, other: ServerInfo): boolean {
 export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary | null {
   const holders = byLatestData(servers)
   const leader = holders.find(({ info }) => info!.quorum_state === 'leader')
-  const founder = provisionalLeader(holders)
-  const source = leader ?? founder ?? holders[0] ?? servers[0]
+  const source = leader ?? holders[0] ?? servers[0]
   const info = source?.info
   if (source === undefined || info?.quorum_state === undefined) return null
   const members = membersOf(source, leader === undefined ? servers : null)
@@ -138,8 +127,8 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
   const waits = numberIn(source, 'quorum_waits')
   return {
     mode: info.quorum_mode ?? '',
-    state: leader !== undefined ? 'serving' : holders.length > 0 && !founder ? unled : unfounded,
-    trouble: (leader ?? founder ?? standing ?? source).info!.quorum_trouble || null,
+    state: leader !== undefined ? 'serving' : holders.length > 0 ? unled : unfounded,
+    trouble: (leader ?? standing ?? source).info!.quorum_trouble || null,
     generation: numberIn(source, 'quorum_generation'),
     epoch: numberIn(source, 'quorum_epoch'),
     members,

@@ -32,7 +32,6 @@ export const SUPERSEDED: Record<string, string[]> = {
 
 /** The product was right, and a checker or the simulated operator was mended. */
 export const OF_THE_SIMULATOR = [
-  'empty servers wait for the operator when most members of a new set are gone with it',
   'fsync that no primary has taken promises nothing in a power loss',
   'emptied members wait for the one that may have the data, until its loss is accepted',
   'two emptied nodes whose addresses have changed fill both their shards',

@@ -10,7 +10,7 @@ test('three servers without files cannot shrink, and no disk of theirs hangs', a
     seed: 1,
     setup: { ...setup, servers: 3, directives: ['appendonly no', 'save ""'] },
     quorum: { ...quorum, mode: 'receipt', late: false },
-    faults: (['scale down', 'failing fsync', 'scripts'] as const).map(kind => ({
+    faults: (['remove', 'failing fsync', 'scripts'] as const).map(kind => ({
       atMs: 500,
       kind,
       ms: 500,
@@ -23,5 +23,5 @@ test('three servers without files cannot shrink, and no disk of theirs hangs', a
   for (let runs = 1; runs < RUNS_MAX; runs++) attempts.add(ofRun)
   expect(attempts.neverApplied).toEqual([])
   attempts.add(ofRun)
-  expect(attempts.neverApplied).toEqual(['scale down', 'failing fsync', "trial: the primary's disk hangs"])
+  expect(attempts.neverApplied).toEqual(['remove', 'failing fsync', "trial: the primary's disk hangs"])
 })

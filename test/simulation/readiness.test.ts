@@ -9,6 +9,7 @@ import { formed } from './cluster/formed.ts'
 import { Trio } from './quorum/trio.ts'
 import { Appliance } from './scenarios/appliance.ts'
 import { VirtualClient } from './world/client.ts'
+import { PROCESS } from './world/host.ts'
 import type { Machine } from './world/machine.ts'
 import type { World } from './world/world.ts'
 
@@ -175,18 +176,27 @@ describe('a replica that refuses reads until a leader admits it', () => {
     expect([...ofProcess({ where: 'd', answer }, false)]).toMatchObject([{ code: 'not-admitted' }])
     it.ask(d, 'CONFIG SET replica-announce-port 0')
     it.ask(d, 'CLIENT KILL TYPE master')
+    it.list()
     it.until(a, 'members_online', '4')
     expect([seen(d), it.ask(d, 'GET k')]).toEqual([WELL, '$-1'])
   })
 
   test('does not halt a rolling update while there is none', () => {
-    const it = new Trio('quorum-writes receipt\nreplica-serve-stale-data no', 2)
-    const [a, b] = it.servers
+    const it = new Trio('')
+    const [a, b, c] = it.servers
+    it.record()
+    c.kill()
+    for (const server of [b, a]) {
+      server.kill()
+      server.disk.install(PROCESS.configFile, `${server.configText}\nquorum-writes receipt\nreplica-serve-stale-data no\n`)
+      server.boot()
+    }
     it.world.run(3000)
     expect(it.ask(b, 'GET k')).toMatch(/^-NOREPLICAS/)
     expect(seen(b)).toEqual({ codes: 'not-admitted', ready: false, serving: true })
-    it.add()
+    c.boot()
     it.until(a, 'state', 'leader')
+    it.world.run(500)
     expect(seen(b)).toEqual(WELL)
   })
 })

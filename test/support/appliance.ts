@@ -1,7 +1,7 @@
 /*
  * A whole appliance as child processes on free ports: one primary, two replicas and three sentinels, each
  * with its own configuration file. It is ready when every sentinel knows all others and both replicas are in
- * sync, with quorum writes as members of the sync set.
+ * sync, with quorum writes as voters of a record and members of its sync set.
  *
  * A busy machine must not cause a failover that the test did not ask for. So silence alone makes no server
  * count as down, unless the test says so (`replaceSilent`); a killed one is known by its refused connections.
@@ -10,6 +10,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
 import { type Fields, parseInfo } from '../../shared/health/fields.ts'
+import { DEPLOYMENT_ID, founder, foundRecord } from './record.ts'
 import { plain } from './reply.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from './server-process.ts'
 
@@ -64,7 +65,8 @@ export async function startAppliance(
   programs?: { server: string; sentinel: string },
 ): Promise<Appliance> {
   const hasQuorum = String(directives).includes('quorum-writes')
-  const common = `repl-diskless-sync-delay 0\n${hasQuorum ? `quorum-timeout ${patienceMs}\n` : ''}`
+  const ofQuorum = `quorum-timeout ${patienceMs}\ndeployment-id ${DEPLOYMENT_ID}\n`
+  const common = `repl-diskless-sync-delay 0\n${hasQuorum ? ofQuorum : ''}`
   const conf = (at: number) => `${common}${typeof directives === 'string' ? directives : directives[at]}\n`
   const primary = await startHoldfast({ config: conf(0), program: programs?.server })
   const follow = (at: number) =>
@@ -81,9 +83,11 @@ export async function startAppliance(
     `sentinel down-after-milliseconds ${masterName} ${neverMs}`,
     `sentinel refused-after-milliseconds ${masterName} 1000`,
     `sentinel failover-timeout ${masterName} 10000`,
+    ...(hasQuorum ? [`sentinel deployment-id ${masterName} ${DEPLOYMENT_ID}`] : []),
   ].join('\n')
   const watch = () => startSentinel({ config, program: programs?.sentinel })
   const appliance = { servers, sentinels: await Promise.all([watch(), watch(), watch()]) }
+  if (hasQuorum) await foundRecord(servers.map(founder), appliance.sentinels)
   await (hasQuorum ? untilWhole : untilSettled)(appliance)
   return appliance
 }

@@ -15,6 +15,7 @@ import { freePort } from './free-port.ts'
 import { type Oracle, oracleProgram } from './oracles.ts'
 import preparePrograms, { ioThreads, node, program } from './programs.ts'
 import { type Arg, RawClient } from './raw-client.ts'
+import { founder, foundRecord } from './record.ts'
 import { type Reply, show } from './reply.ts'
 
 /** `redis` is Debian's Redis 7.0. */
@@ -321,6 +322,7 @@ async function addSyncSet(primary: ServerProcess): Promise<ServerProcess[]> {
   const args = [...quorum, '--replicaof', '127.0.0.1', `${primary.port}`]
   const client = await primary.connect()
   const replicas = await Promise.all([1, 2].map(() => launch('holdfast', false, { args })))
+  await foundRecord([primary, ...replicas].map(founder))
   for (
     let tries = 0;
     !show(await client.send('INFO', 'quorum')).includes('quorum_members_online:3');

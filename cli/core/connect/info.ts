@@ -177,7 +177,6 @@ function quorumIn(f: Fields) {
     size: count(f.quorum_members),
     needed: count(f.quorum_members_needed),
     members: listedMembers(f).map(each => ({ ...each, confirms: ['leader', 'online'].includes(each.state) })),
-    missesServers: Boolean(f.quorum_absent_servers),
   }
 }
 

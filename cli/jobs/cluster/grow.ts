@@ -32,7 +32,7 @@ import { evenSlots, planBalance } from './plan.ts'
 import { raisingMode } from './quorum-writes.ts'
 import { deploymentOf, list, type Role, recordShard, unlistingElsewhere } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
-import { lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
+import { hasQuorumWrites, lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
 
 /**
  * Divides the slots evenly among the first nodes of `shards`, and makes the others their replicas. If the
@@ -66,7 +66,7 @@ export async function create(op: Operation, shards: readonly (readonly Address[]
   for (const group of groups) for (const node of group) refuseRegrouping(node, group)
   if (!isDivided) refuseMixedModes(nodes)
   for (const [shard, node] of primaries.entries()) {
-    if (node.line.slots.length === 0) await refuseSmallShard(op, node, groups[shard]!.length)
+    if (node.line.slots.length === 0) refuseSmallShard(node, groups[shard]!.length)
   }
   const dealing = primaries.flatMap((node, shard): Step[] => {
     const take = (): Promise<void> => op.ask(node, 'CLUSTER', 'ADDSLOTS', ...planned[shard]!)
@@ -118,7 +118,7 @@ export async function addShard(
   if (isNew) {
     if (model.answer instanceof Mistake) throw model.answer
     refuseMixedModes([model, ...nodes])
-    await refuseSmallShard(op, primary, nodes.length)
+    refuseSmallShard(primary, nodes.length)
   }
   for (const node of nodes) await refuseLockedOut(op, node, primary)
   const steps = [
@@ -147,7 +147,7 @@ function founding(op: Operation, nodes: readonly ClusterNode[], primaries: reado
     // To a survey, primaries with slots that have not met yet are different clusters.
     for (const primary of primaries) await untilKnown(op, primary, primaries)
     const cluster = await untilJoined(op, nodes, false)
-    if (deploymentOf(cluster.nodes) !== undefined)
+    if (deploymentOf(cluster.nodes) !== undefined || primaries.some(hasQuorumWrites))
       for (const { id } of primaries) await recordShard(inside(op), id)
     await untilJoined(op, nodes, true)
   }

@@ -5,14 +5,14 @@ import { attempt } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import type { Address } from '../../core/io/address.ts'
 import type { Operation } from '../../core/operation/operation.ts'
-import { foundWith } from '../failover/found.ts'
 import { slotsOfferedTo } from './atomic-move.ts'
 import { enlist } from './grow.ts'
 import { busyIf, inside, nodeAt, transact, untilCluster } from './job.ts'
 import { copyFunctions } from './libraries.ts'
 import { hasSlots, idsOf, infoOf, isHeard, rangesOf, shardOf, slotsOf, slotsText } from './nodes.ts'
 import { raisingMode } from './quorum-writes.ts'
-import { foundShard } from './records.ts'
+import { goOnAlone } from '../failover/accept-loss.ts'
+import { foundShard, idFor } from './records.ts'
 import { forget } from './shrink.ts'
 import { isStopped } from './stops.ts'
 import { lackOfLeader, refuseMixedModes } from './sync-sets.ts'
@@ -71,22 +71,23 @@ export async function assignOwnerless(op: Operation): Promise<void> {
 
 /** Waits until a shard with quorum writes has a leader, however few nodes are left. Founds a new shard. */
 export async function untilLeading(op: Operation, memberId: string): Promise<void> {
-  const shard = shardOf(await op.cluster(), memberId)
+  const cluster = await op.cluster()
+  const shard = shardOf(cluster, memberId)
   if (shard === undefined || !isHeard(shard.primary)) return
   const { primary } = shard
   const isUnled = lackOfLeader(primary) !== null
   const isNew = shard.record === null && (isUnled || infoOf(primary).deploymentState === 'unfounded')
-  if (primary.deployment !== undefined && isNew) return foundShard(inside(op), shard, primary.deployment)
+  const { deployment, info } = primary
+  if (isNew && (deployment !== undefined || info?.quorum?.state === 'forming'))
+    return foundShard(inside(op), shard, deployment ?? idFor(cluster.nodes))
   if (!isUnled) return
-  await foundWith(await op.connections.session(primary), shard.servers.filter(isHeard).length, urge =>
-    untilCluster(op, async cluster => {
-      await urge()
-      const now = shardOf(cluster, primary.id)
-      const lack = lackOfLeader(now?.primary ?? primary)
-      const isBusy = now?.replicas.some(node => infoOf(node).isInFullSync) === true
-      return lack && busyIf(op, isBusy, lack)
-    }),
-  )
+  await untilCluster(op, async cluster => {
+    await goOnAlone(await op.connections.session(primary))
+    const now = shardOf(cluster, primary.id)
+    const lack = lackOfLeader(now?.primary ?? primary)
+    const isBusy = now?.replicas.some(node => infoOf(node).isInFullSync) === true
+    return lack && busyIf(op, isBusy, lack)
+  })
 }
 
 function servingPrimaries(cluster: Cluster): ClusterNode[] {

@@ -1,6 +1,6 @@
 /**
  * Keeps the record of each shard in step with its nodes. A node is listed after it has joined the shard, and
- * unlisted before it leaves. Where no node has a `deployment-id`, nothing here sends a request.
+ * unlisted before it leaves. Without a `deployment-id` and quorum writes, nothing here sends a request.
  */
 import { MEMBERS_MAX } from '../../../server/quorum/sync-set.ts'
 import { parsePairs } from '../../../shared/health/fields.ts'
@@ -20,6 +20,7 @@ import { attempt } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { addressText } from '../../core/io/address.ts'
 import type { Operation, Step } from '../../core/operation/operation.ts'
+import { randomHex } from '../../core/io/ports.ts'
 import { type ChangeOptions, changeMembers } from '../members/change.ts'
 import { giveId } from '../members/enlist.ts'
 import { found } from '../members/found.ts'
@@ -41,6 +42,11 @@ export function deploymentOf(nodes: readonly ClusterNode[]): string | undefined 
   if (stranger === undefined) return first?.deployment
   const what = `${stranger.where} has the deployment-id ${stranger.deployment}`
   throw new Mistake(`${what}, and ${first!.where} has ${first!.deployment}; a cluster has only one.`)
+}
+
+/** For a shard with quorum writes, which need a record: the `deployment-id` of the cluster, or a new one. */
+export function idFor(nodes: readonly ClusterNode[]): string {
+  return deploymentOf(nodes) ?? randomHex(8)
 }
 
 function hasId({ memberId }: ClusterNode, { id }: DeploymentMember): boolean {
@@ -123,7 +129,7 @@ export async function adopt(op: Operation, id?: string): Promise<ClusterShard[]>
   refuseSilent(cluster.nodes)
   const steps: Step[] = []
   for (const shard of shards) {
-    if (lackOfLeader(shard.primary)) await refuseSmallShard(op, shard.primary, shard.servers.length)
+    if (lackOfLeader(shard.primary)) refuseSmallShard(shard.primary, shard.servers.length)
     const what = `Found the shard of ${nodesText(shard.servers)}.`
     steps.push(await rehearsed(op, what, op => foundShard(op, shard, deployment)))
   }
@@ -143,7 +149,7 @@ export async function recordShard(op: Operation, memberId: string): Promise<void
   const cluster = await op.cluster()
   const shard = shardWith(cluster, memberId)
   const nodes = shard.servers
-  const id = deploymentOf(cluster.nodes)
+  const id = hasQuorumWrites(shard.primary) ? idFor(cluster.nodes) : deploymentOf(cluster.nodes)
   if (id === undefined) return
   if (!isUnfounded(shard)) {
     const unlisted = nodes.filter(node => isHeard(node) && !entryFor(shard.record!.members, node))

@@ -48,7 +48,7 @@ export async function removeNodes(op: Operation, ids: readonly string[], moving:
   refuseRemoval(cluster, leaves)
   const ending = cluster.shards.filter(({ servers }) => servers.every(leaves))
   const staying = cluster.shards.filter(shard => !ending.includes(shard))
-  for (const shard of staying) await refuseTooFew(op, shard, leaves)
+  for (const shard of staying) refuseTooFew(shard, leaves)
   const steps = await unlisting(
     op,
     staying,
@@ -125,12 +125,12 @@ async function pin(op: Operation, nodes: readonly ClusterNode[]): Promise<void> 
 }
 
 /** To forget the dead takes nothing away. */
-async function refuseTooFew(op: Operation, shard: ClusterShard, leaves: Leaves): Promise<void> {
+function refuseTooFew(shard: ClusterShard, leaves: Leaves): void {
   const { primary, servers, record } = shard
   const voters = servers.filter(node => record === null || isVoter(entryFor(record.members, node)))
   const leaving = voters.filter(leaves)
   if (leaving.some(isHeard))
-    await refuseSmallShard(op, primary, voters.length - leaving.length, record ? 'voter' : 'node')
+    refuseSmallShard(primary, voters.length - leaving.length, record ? 'voter' : 'node')
 }
 
 function refuseRemoval(cluster: Cluster, leaves: Leaves): void {

@@ -1,16 +1,14 @@
 /** What a shard with quorum writes needs when nodes come and go. */
 
 import type { QuorumMode } from '../../../server/config/settings.ts'
-import { parsePairs } from '../../../shared/health/fields.ts'
 import type { ClusterNode } from '../../core/deployment/model.ts'
-import { attempt } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import type { Operation } from '../../core/operation/operation.ts'
 import { count } from '../../core/output/output.ts'
 import { untilCluster } from './job.ts'
 import { infoOf, isHeard, shardOf } from './nodes.ts'
 
-/** The default of `quorum-min-servers`, for a user who may not ask. */
+/** With fewer, any failure stops the writes of a shard. */
 const MIN_SERVERS = 3
 
 /** Also `no` for Redis and Valkey. */
@@ -42,18 +40,9 @@ export function refuseForeignReplica(node: ClusterNode, primary: ClusterNode): v
 }
 
 /** @param size the nodes that the shard of `primary` would have */
-export async function refuseSmallShard(
-  op: Operation,
-  primary: ClusterNode,
-  size: number,
-  noun = 'node',
-): Promise<void> {
-  if (!hasQuorumWrites(primary)) return
-  const reply = await attempt(op.ask(primary, 'CONFIG', 'GET', 'quorum-min-servers'))
-  const least = Number(parsePairs(reply)['quorum-min-servers'] ?? MIN_SERVERS)
-  if (size >= least) return
-  const needs = `quorum writes need ${least} (quorum-min-servers)`
-  const what = `The shard of ${primary.where} would have ${count(size, noun)}, but ${needs}`
+export function refuseSmallShard(primary: ClusterNode, size: number, noun = 'node'): void {
+  if (!hasQuorumWrites(primary) || size >= MIN_SERVERS) return
+  const what = `The shard of ${primary.where} would have ${count(size, noun)}, but quorum writes need ${MIN_SERVERS}`
   throw new Mistake(`${what}; give it more nodes, or switch quorum writes off.`)
 }
 

@@ -5,10 +5,8 @@
 
 import { infosOf, unknownPrimary } from '../../../shared/health/observation.ts'
 import { isUnseen, reportOf, type ServerRow } from '../../../shared/health/report.ts'
-import { disputeIn } from '../../../shared/health/sync-set.ts'
 import {
   byLatestData,
-  provisionalLeader,
   type ServerInfo,
   summarizeSyncSet,
 } from '../../../shared/replication/sync-set-summary.ts'
@@ -16,7 +14,6 @@ import { type Info, readInfo } from '../../core/connect/info.ts'
 import type { Questioner } from '../../core/connect/questioner.ts'
 import { answers, generationOf, isAt, type Server, type Watch } from '../../core/deployment/model.ts'
 import { attempt } from '../../core/errors/failure.ts'
-import { Mistake } from '../../core/errors/mistake.ts'
 import { addressText } from '../../core/io/address.ts'
 import { refuseWithoutConfig, replicate } from '../../core/operation/directives.ts'
 import type { Operation } from '../../core/operation/operation.ts'
@@ -26,7 +23,6 @@ import { type ActiveSite, activeSite } from '../../core/sites/refusal.ts'
 import { found } from '../members/found.ts'
 import { survivorsIn } from '../members/founders.ts'
 import { appointment, byMostData, refuseUnfitSentinels, relocation, serving } from './appoint.ts'
-import { foundWith } from './found.ts'
 
 interface Choice {
   /** host:port */
@@ -58,25 +54,14 @@ export function chooseSurvivor(
   const ranked = byLatestData(servers)
   if (set === null || ranked.length === 0)
     throw new Refusal(`no server of ${name} that answers has a sync set`)
-  const dispute = disputeIn(servers)
-  if (dispute !== null && wanted === null) throw new Mistake(`${dispute} Nothing was changed.`)
-  if (dispute !== null) {
-    if (!ranked.some(({ address }) => address === wanted))
-      throw new Refusal(`${wanted} is down or has no sync set`)
-    return {
-      where: wanted!,
-      losses: [`Going on with the data of ${wanted}. That of the other sync set is lost.`],
-    }
-  }
   if (set.leader !== null)
     throw new Refusal(`${set.leader} leads the sync set, and there is no loss to accept`)
   const named = (wanted: string) => set.members.filter(({ state }) => state === wanted).map(m => m.address)
   refuseUnseen(rows)
-  const founder = provisionalLeader(ranked)
-  if (named('intact').length >= set.needed && founder === undefined) {
+  if (named('intact').length >= set.needed) {
     throw new Refusal(`${named('intact').join(', ')} are intact, and elect a leader if they reach each other`)
   }
-  const chosen = wanted === null ? (founder ?? ranked[0]!) : servers.find(({ address }) => address === wanted)
+  const chosen = wanted === null ? ranked[0]! : servers.find(({ address }) => address === wanted)
   const [info, latest] = [readInfo(chosen?.info ?? {}), readInfo(ranked[0]!.info!)]
   if (chosen === undefined || info.quorum === null)
     throw new Refusal(`${wanted} is down or has quorum writes off`)
@@ -107,7 +92,6 @@ export function chooseSurvivor(
  */
 export function electableIn(servers: readonly ServerInfo[]): string | undefined {
   const [set, holders] = [summarizeSyncSet(servers), byLatestData(servers)]
-  if (disputeIn(servers) !== null) return undefined
   const intact = set?.members.filter(({ state }) => state === 'intact') ?? []
   if (set === null || intact.length < set.needed || holders.includes(servers[0]!)) return
   return holders.find(({ info }) => readInfo(info!).role !== 'primary')?.address
@@ -126,12 +110,16 @@ export async function acceptLoss(op: Operation, wanted: string | null = null): P
   const isWanted = (named: Server): boolean =>
     isAt(named, survivor) || (hasSet && generationOf(named) > ended)
   const gaveUp = (lack: string): string => `${survivor.where} has accepted the loss, but ${lack}`
-  const untilServing = async (urge = async () => {}): Promise<string> =>
-    (await op.until(() => urge().then(() => serving(op, isWanted)), { gaveUp })).where
-  if (hasSet) return untilServing()
-  const session = await op.connections.session(survivor)
-  if ((await session.info('quorum')).quorum?.state !== 'forming') return untilServing()
-  return foundWith(session, watch.servers.filter(answers).length, untilServing)
+  const look = async (): Promise<Server | string> => {
+    if (!hasSet) await goOnAlone(await op.connections.session(survivor))
+    return serving(op, isWanted)
+  }
+  return (await op.until(look, { gaveUp })).where
+}
+
+/** A primary that waits for the voters of its record founds a sync set without them. */
+export async function goOnAlone(primary: Questioner): Promise<void> {
+  if ((await primary.info('quorum')).quorum?.state === 'forming') await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
 }
 
 /** Only where no server that answers has anything, not even the record; returns whether that is so. */

@@ -79,12 +79,6 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
       `refuse all writes, because a primary has ${count(c.replicas, 'replica')}`,
   ],
   [
-    /^quorum-min-servers$/,
-    c =>
-      c.after.number(c.name) > Math.max(c.replicas + 1, c.before.number(c.name)) &&
-      'ask for more servers than there are',
-  ],
-  [
     /^repl-(timeout|ping-replica-period)$/,
     c =>
       fallsBelow(c, 1, setup => setup.number('repl-timeout') - setup.number('repl-ping-replica-period')) &&

@@ -10,7 +10,7 @@
  */
 import {
   IS_BUSY,
-  KNOWN_SERVERS,
+  FOR_SERVER,
   ROLE_CHANGED,
   SHUTTING_DOWN,
   SLOW_WORK,
@@ -65,7 +65,7 @@ export function hearOnServer(step: Step, link: LinkId, text: string): void {
   instance.pubsub.lastActivity = step.now
   if (instance.isRemote && text !== ROLE_CHANGED && !text.startsWith(IS_BUSY)) return
   // The count of servers and down-after are a sentinel's messages to that server.
-  if (text.length > MESSAGE_MAX || text.startsWith(KNOWN_SERVERS)) return
+  if (text.length > MESSAGE_MAX || text.startsWith(FOR_SERVER)) return
   const badge = parseBadge(text)
   if (badge !== null) {
     if (speaksForItself(instance)) hearBadge(step, master, badge, false)

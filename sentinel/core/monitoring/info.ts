@@ -24,7 +24,7 @@ import { addReplica } from '../failover/switch.ts'
 import { reviewSite } from '../site/review.ts'
 import { isLeftOut, isPassive, siteReport } from '../site/role.ts'
 import { findReplica, sameAddress } from '../state.ts'
-import { forgetAbandonedSets, isMember, lacksLease, quorumReport, tellKnownServers } from '../sync-set.ts'
+import { forgetAbandonedSets, isMember, lacksLease, quorumReport } from '../sync-set.ts'
 import type { Instance, Master } from '../types.ts'
 import { listedReplicas } from './listed-replicas.ts'
 import { noteReturn, primaryRebooted } from './reboot.ts'
@@ -104,7 +104,6 @@ export function receiveInfo(step: Step, master: Master, inst: Instance, reply: R
   // Its offset as a primary, so that a replica that was already promoted is compared by its data.
   if (role === 'master' && lineage.offset >= 0) inst.replOffset = lineage.offset
   if (role === 'master' && inst.kind === 'master') discoverReplicas(step, master, reply)
-  if (role === 'master' && inst.quorum?.state === 'forming') tellKnownServers(step, master, inst)
   if (role === 'slave' && inst.quorum !== null) discoverLeader(step, master, inst)
   noteRole(step, master, inst, role)
   reviewSite(step, master, inst)

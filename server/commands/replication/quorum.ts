@@ -21,17 +21,13 @@ const acceptLoss = command<NodeContext>({
     const ofSite = pairing.roleRefusal ?? (pairing.isPaired ? pairing.site!.refuseLoss() : null)
     if (ofSite !== null) return reply.error(ofSite)
     if (quorum.state === 'off') return reply.error(OFF)
-    const { absentServers, leader, memberAhead, rival } = quorum.status()
-    if (quorum.state === 'leader' && rival === null)
+    const { leader, memberAhead } = quorum.status()
+    if (quorum.state === 'leader')
       return reply.error('ERR this server has a quorum: there is no loss to accept')
-    const isLast =
-      (absentServers > 0 || (deployment.record !== null && quorum.state === 'forming')) &&
-      !quorum.rivals.isCalled
+    const isLast = deployment.record !== null && quorum.state === 'forming' && !quorum.isCalled
     // Its members would take the new set for that of another deployment.
-    if (!quorum.governs && quorum.state !== 'outsider' && !isLast) {
-      const other = deployment.id === '' ? 'lower quorum-min-servers' : 'see "holdfast members"'
-      return reply.error(`ERR this server knows no sync set: run this on a member, or ${other}`)
-    }
+    if (!quorum.governs && quorum.state !== 'outsider' && !isLast)
+      return reply.error('ERR this server knows no sync set: run this on a member, or see "holdfast members"')
     if (leader !== null) {
       return reply.error(
         `ERR the sync set has a leader, ${nameOf(leader)}: if that has no quorum, run this there`,
@@ -39,7 +35,7 @@ const acceptLoss = command<NodeContext>({
     }
     if (quorum.core.follower.backsRecovery)
       return reply.error('ERR all members are back, and another is about to go on with the latest data')
-    const ahead = server.keyspace.keys() === 0 && rival === null ? memberAhead : null
+    const ahead = server.keyspace.keys() === 0 ? memberAhead : null
     if (ahead !== null)
       return reply.error(`ERR this server is empty, and ${nameOf(ahead)} has later data: run this there`)
     const refusal = server.damage.withholdsData ? null : server.divergence.promotionRefused()

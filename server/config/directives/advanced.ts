@@ -241,9 +241,7 @@ export const holdfast = [
     name: 'quorum-min-servers',
     kind: integer(1, 9),
     default: '3',
-    about:
-      'without `deployment-id`: a sync set starts with at least this many servers, ' +
-      'and never shrinks below that',
+    ignored: 'the record of the members says who is in the sync set',
   }),
   directive({
     name: 'quorum-lease',

@@ -111,7 +111,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   mayTakeEpoch(): boolean {
     if (!this.governs) return true
     const { leader } = this.quorum.core.leadership
-    return this.isEstablished && leader!.hasLease && leader!.mayServe
+    return this.isEstablished && leader!.hasLease
   }
 
   isChangingLeader(): boolean {
@@ -166,21 +166,9 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     return this.quorum.replication.isReplica() ? !this.state.myself.isPrimary : this.isEstablished
   }
 
-  get hasSlots(): boolean {
-    return this.state.myself.slotCount > 0
-  }
-
   obstacle(): string | null {
     const foreign = this.state.myself.replicas.find(node => node.claim?.holdfastFlags === null)
     return foreign === undefined ? null : `the replica ${foreign.ip}:${this.portOf(foreign)} ${FOREIGN}`
-  }
-
-  knownServers(): number {
-    const { myself } = this.state
-    const isEmpty = this.engine.server.keyspace.keys() === 0
-    const mayHaveData = (node: GossipNode): boolean => node.hasSyncSet || (isEmpty && node.claim === null)
-    const others = this.state.peers().filter(node => node.shardId === myself.shardId)
-    return others.some(mayHaveData) ? 1 + others.length : 1
   }
 
   givingUp(): string {
@@ -209,10 +197,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
   }
 
   changed(): void {
-    const { leader, set } = this.quorum
-    // A founder is the primary already.
-    if (leader !== null && set!.founding) this.established = leader
-    else if (this.established !== null && !this.isEstablished) this.stepDown()
+    if (this.established !== null && !this.isEstablished) this.stepDown()
     if (!this.engine.server.loading && (this.governs || this.isAnnounced)) this.wake()
   }
 
@@ -300,7 +285,6 @@ export class ShardQuorum implements Shard, SyncSetFacts {
     if (isOutbid && this.mayTakeEpoch()) cluster.request('bumpEpoch')
     else if (state.manual !== null) cluster.handle({ kind: 'review' })
     this.keepRecord()
-    if (this.governs && !leader.mayServe) return
     this.release(this.engine.server.confirmation.commit.offset)
     if (!this.isRecording || !leader.isRecorded) return
     this.isRecording = false
@@ -324,7 +308,7 @@ export class ShardQuorum implements Shard, SyncSetFacts {
 
   private stepDown(): void {
     this.established = null
-    // The set was dissolved, or never came about.
+    // The set was dissolved.
     if (!this.governs && !this.quorum.replication.isReplica()) return this.wake()
     this.awaiting = []
     this.quorum.admission.turn()

@@ -46,7 +46,7 @@ export function hasOtherCopies(context: LoadContext): boolean {
   const { found } = persistence.aof.files.sumFile
   if (replication.isReplica() || isMember(context)) return true
   if (deployment.record !== null && membersOf(deployment.record, 'server').length > 1) return true
-  if (quorum.enforced && deployment.record === null) return server.store.number('quorum-min-servers') > 1
+  if (quorum.enforced && !quorum.governs && deployment.record === null) return true
   return server.store.bool('appendonly') && typeof found === 'object' && found?.replicated === true
 }
 

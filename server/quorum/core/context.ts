@@ -8,27 +8,14 @@ import type { Random } from '../../../shared/ports/random.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Request } from '../messages.ts'
 import type { Member, SyncSet } from '../sync-set.ts'
-import type { Action, Ask, Link, MemberProgress, Sequel } from './events.ts'
+import type { Action, Ask, Link, Sequel } from './events.ts'
 import type { Facts, Setting } from './facts.ts'
 import { type MemberState, needsFile } from './member-state.ts'
-
-/** The hooks of automatic founding (../automatic). A set that is founded from a record needs none. */
-export interface Adapter {
-  /** The set, the role or the lease may have changed. */
-  changed(): void
-  /** Whether this server may take that set. */
-  admits(set: SyncSet): boolean
-  /** On the leader: the next stage of the founding, which comes before any other change of the set. */
-  nextStage(statuses: readonly MemberProgress[]): Partial<SyncSet> | null
-  /** On the leader: adds its own fields to each new version of the set. */
-  amend(set: SyncSet): SyncSet
-}
 
 const NONE: readonly Action[] = []
 
 export class Context {
   facts: Facts
-  adapter: Adapter | null = null
   readonly random: Pick<Random, 'below' | 'hex'>
   /** By the name of the address. */
   readonly links = new Map<string, Link>()

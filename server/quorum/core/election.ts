@@ -207,7 +207,7 @@ export class Election {
       return false
     }
     // A former primary that was removed while it was down learns that from the set in these answers.
-    if (!this.ordered && this.ctx.setting.voters !== null && !isMember(this.set, id)) {
+    if (!this.ordered && !isMember(this.set, id)) {
       this.obstacle = 'it is not in the sync set'
       return false
     }

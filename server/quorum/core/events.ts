@@ -23,22 +23,12 @@ export interface Link {
   failure: string | null
 }
 
-/** A server, as the leader sees it. */
-export interface MemberProgress {
-  /** With its current address. */
-  readonly member: Member
-  /** It answers, and has the committed writes. */
-  readonly caughtUp: boolean
-  /** It has not answered for long, or a new server answers at its address. */
-  readonly gone: boolean
-}
-
 /** Sends a request. It comes back in one `receipt` if it is a heartbeat, or else in one `report`. */
 export interface Ask {
   readonly type: 'ask'
   readonly link: Link
   readonly request: Request
-  readonly purpose: 'lease' | 'election' | 'join' | 'chain' | 'survey' | 'news' | 'handover'
+  readonly purpose: 'lease' | 'election' | 'join' | 'chain' | 'survey' | 'handover'
   /** Identifies the election or the leader that has asked, so that a later one ignores the answer. */
   readonly round: object | null
   readonly sentAt: number
@@ -132,10 +122,8 @@ export type Event =
   | { type: 'found'; last: SyncSet | null; members: readonly Member[]; shard: ShardRecord | undefined }
   /** A server of our deployment has a set that may list us as a founder. See `Follower.bind`. */
   | { type: 'bind'; set: SyncSet; hasData: boolean }
-  /** QUORUM ACCEPT-LOSS. The new generation also replaces `rival` (../automatic/rivals.ts). */
-  | { type: 'acceptLoss'; rival: SyncSet | null }
-  /** QUORUM ACKNOWLEDGE-LOSS. */
-  | { type: 'acknowledgeLoss' }
+  /** QUORUM ACCEPT-LOSS and QUORUM ACKNOWLEDGE-LOSS. */
+  | { type: 'acceptLoss' | 'acknowledgeLoss' }
   | { type: 'stand'; ordered: boolean }
   | { type: 'transferLeadership'; successor: Address }
   /** The state file is removed, and this server has a new ID. */

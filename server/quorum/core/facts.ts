@@ -52,10 +52,8 @@ export interface Setting {
   /** Why the state of the two sites forbids this server to lead, or null. */
   readonly objection: string | null
   readonly feeds: readonly Feed[]
-  /** The voters in the deployment's record. Null without a record: then every replica may become a member. */
+  /** The voters in the deployment's record. Null without a record: then the members stay as they are. */
   readonly voters: readonly Member[] | null
-  /** The number of voters, or else `quorum-min-servers`. */
-  readonly minServers: number
   /** `replica-announced`, `quorum-lease` and `quorum-timeout`. */
   readonly isAnnounced: boolean
   readonly leaseMs: number

@@ -10,7 +10,7 @@
 import type { QuorumMode } from '../../config/settings.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt, Report, RequestVote } from '../messages.ts'
-import { governs, isMember, isRatified, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
+import { governs, isMember, replaces, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { BLANK, type EpochStart, type MemberState, type Term } from './member-state.ts'
@@ -87,7 +87,7 @@ export class Follower {
   /** Takes a version of the set that replaces ours. */
   learn(set: SyncSet | null): void {
     const ours = this.ctx.state.set
-    if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours) && this.mayTake(set))
+    if (set !== null && ours !== null && ours.mode !== 'no' && replaces(set, ours) && this.isOfSite(set))
       this.adopt(set)
   }
 
@@ -100,7 +100,7 @@ export class Follower {
   recognizeData({ leading, lostTerm, set }: Report): void {
     const { ctx, durability } = this
     if (leading || lostTerm === undefined || !governs(set) || !durability.hasUnnoted(lostTerm)) return
-    if (ctx.state.set === null && this.mayJoin(set) && this.mayTake(set)) this.adopt(set)
+    if (ctx.state.set === null && this.mayJoin(set) && this.isOfSite(set)) this.adopt(set)
     if (ctx.state.set?.id === set.id) ctx.save(durability.reached(lostTerm))
   }
 
@@ -111,7 +111,7 @@ export class Follower {
   bind(set: SyncSet, hasData: boolean): void {
     const { id, set: ours } = this.ctx.state
     const isNew = set.generation > (ours?.generation ?? 0) && !governs(ours)
-    if (!isNew || !isRatified(set) || !isMember(set, id) || !this.isOfSite(set)) return
+    if (!isNew || !governs(set) || !isMember(set, id) || !this.isOfSite(set)) return
     this.ctx.emit({ type: 'cutStream' })
     this.adopt(set, set.epoch, [], hasData)
   }
@@ -132,7 +132,6 @@ export class Follower {
     // We were the primary, and a later leader has switched quorum writes off. It may lack our uncommitted
     // writes, so their replies must never leave.
     else if (set.mode === 'no' && !ctx.facts.isReplica) ctx.emit({ type: 'giveUp' })
-    if (same && before.founding && governs(set) && this.durability.hasStrayed) this.durability.leaveStream()
     const mode = (of: SyncSet | null): QuorumMode | undefined => (of?.ending ? 'no' : of?.mode)
     // The set's mode becomes our `quorum-writes` only when it changes. Otherwise a heartbeat would undo the
     // value that an operator has just set here, as the first step of a rolling change.
@@ -274,17 +273,13 @@ export class Follower {
 
   private accepts({ set, replid }: Heartbeat): boolean {
     const { facts, state } = this.ctx
-    const { set: ours, epoch, rival } = state
-    if (!this.mayTake(set)) return false
-    if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch && rival === undefined
+    const { set: ours, epoch } = state
+    if (!this.isOfSite(set)) return false
+    if (ours?.id === set.id) return ours.mode !== 'no' && set.epoch >= epoch
     if (governs(ours)) return replaces(set, ours)
     // A member of another deployment had our address, and its leader still calls it. So a server without a
     // set joins only the leader whose stream it is taking already.
     return facts.replid === replid && facts.setting.isLinkUp && this.mayJoin(set)
-  }
-
-  private mayTake(set: SyncSet): boolean {
-    return this.isOfSite(set) && (this.ctx.adapter?.admits(set) ?? true)
   }
 
   /** After the sites have changed their roles, members that have missed it still send the set from before. */
@@ -349,7 +344,7 @@ export class Follower {
   report(accepted: boolean, seen: string): Report {
     const { ctx, durability } = this
     const { holder, until, hungUp } = this.lease
-    const isLeaderless = this.leader === null && ctx.state.set !== null && isRatified(ctx.state.set)
+    const isLeaderless = this.leader === null && governs(ctx.state.set)
     return {
       ...this.receipt(accepted, seen),
       set: ctx.state.set,

@@ -8,10 +8,7 @@ import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
 import {
-  governs,
   isMember,
-  isProvisional,
-  isRatified,
   mostMembers,
   reachedByMajority,
   type SyncSet,
@@ -34,8 +31,6 @@ export class Leader {
   /** Monotonic ms. */
   leaseUntil = 0
   hadLease = false
-  /** Whether the founding is complete, and a majority has saved that. Until then we serve no client. */
-  mayServe: boolean
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
@@ -75,7 +70,6 @@ export class Leader {
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
-    this.mayServe = isRatified(this.set)
     this.epochHistory = durability.epochHistory
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
@@ -130,7 +124,6 @@ export class Leader {
    */
   private retain(): void {
     const { ctx, set } = this
-    if (set.founding) return
     const isEarly = ctx.now - this.since < set.leaseMs
     const offsets = set.members.map(({ id }) => {
       if (id === ctx.state.id) return this.commitOffset
@@ -206,8 +199,7 @@ export class Leader {
     contact.lacksSync = receipt.lacksSync === true
     contact.waiting = receipt.waiting
     contact.told = commit
-    contact.isBound = !set.founding
-    if (contact.isBound) contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
+    contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
     this.ctx.seenAs ||= receipt.seen
     this.renew()
     if (this.unsaved.length > 0) this.advance()
@@ -257,12 +249,11 @@ export class Leader {
    */
   private renew(): void {
     const { failure, state } = this.ctx
-    const own = failure === null && this.isAnnounced && !this.set.founding ? Number.POSITIVE_INFINITY : 0
+    const own = failure === null && this.isAnnounced ? Number.POSITIVE_INFINITY : 0
     this.leaseUntil = reachedByMajority(this.set, id =>
       id === state.id ? own : this.contact(id).grantedUntil,
     )
     this.hadLease ||= this.hasLease
-    this.mayServe ||= isRatified(this.set) && this.isSaved()
     this.ctx.changed()
   }
 
@@ -306,7 +297,7 @@ export class Leader {
     while (unsaved.length > 0 && this.isSaved(unsaved[0]!.version)) unsaved.shift()
     const confirmed = reachedByMajority(this.set, this.confirmedBy)
     const offset = Math.min(confirmed, unsaved[0]?.offset ?? confirmed)
-    if (offset <= this.commitOffset || offset < this.term.from || this.set.founding) return
+    if (offset <= this.commitOffset || offset < this.term.from) return
     assert(offset <= this.ctx.facts.end, 'a leader commits no more than it has logged')
     this.committed = offset
     this.ctx.emit({ type: 'commit', offset })
@@ -400,7 +391,7 @@ export class Leader {
     return mostMembers(set, id => this.hasSaved(id, set.version) && !lacksSync(id))
   }
 
-  hasSaved(id: string, version: number): boolean {
+  private hasSaved(id: string, version: number): boolean {
     const { failure, saved, state } = this.ctx
     if (id !== state.id) return this.contact(id).version >= version
     return failure === null && saved.set?.epoch === this.set.epoch && this.set.version >= version
@@ -408,15 +399,11 @@ export class Leader {
 
   private change(changes: Partial<SyncSet>): void {
     const { ctx } = this
-    const next = { ...this.set, ...changes, version: this.set.version + 1 }
-    const set = ctx.adapter?.amend(next) ?? next
+    const set = { ...this.set, ...changes, version: this.set.version + 1 }
     this.propose(set)
-    // The founding has ended, and from now on a change of roles needs an election.
-    if (this.set.founding && governs(set)) ctx.changed()
     const members = set.members.map(nameOf).join(', ')
     const mode = set.ending && set.mode !== 'no' ? 'ending' : `mode ${set.mode}`
-    const kind = isProvisional(set) ? 'provisional sync set' : 'sync set'
-    ctx.log('notice', `version ${set.version} of the ${kind}, ${mode}: ${members}.`)
+    ctx.log('notice', `version ${set.version} of the sync set, ${mode}: ${members}.`)
   }
 
   private propose(set: SyncSet): void {

@@ -11,7 +11,7 @@
  */
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import type { Address } from '../../peers/address.ts'
-import { governs, ledBy, type SyncSet } from '../sync-set.ts'
+import { governs, type SyncSet } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import { Election } from './election.ts'
@@ -80,7 +80,7 @@ export class Leadership {
     // A sentinel sends CONFIG REWRITE together with REPLICAOF NO ONE, before we can have won. The file must
     // not name the old primary any more, so `replicaof` is cleared now, and put back if we lose.
     ctx.emit({ type: 'setReplicaof', listed: false })
-    const won = (epoch: number): void => this.becomeLeaderElect(ledBy(ctx.state.set!, ctx.state.id, epoch))
+    const won = (epoch: number): void => this.becomeLeaderElect({ ...ctx.state.set!, epoch, leader: ctx.state.id })
     const recovered = (lostSince: number): void => this.recover(lostSince)
     const election = new Election(ctx, this.follower, { ordered, after, won, recovered })
     this.election = election
@@ -90,21 +90,20 @@ export class Leadership {
 
   /**
    * QUORUM ACCEPT-LOSS: founds the next generation of the set with this server's data, and at first with no
-   * other member. It also replaces the set `rival`.
+   * other member.
    */
-  acceptLoss(rival: SyncSet | null): void {
+  acceptLoss(): void {
     const { ctx } = this
     const { callers } = ctx
     const { set } = ctx.state
-    for (const ended of [set, rival])
-      for (const member of ended?.members ?? []) callers.add(member, ended, INVITED_MS)
+    for (const member of set?.members ?? []) callers.add(member, set, INVITED_MS)
     // A server that has lost its state continues the set of the members that contact it, so that they accept
     // the new set as a successor of theirs.
     const last = governs(set) ? set : (callers.list().findLast(caller => governs(caller.set))?.set ?? set)
     // We vote for a recovery and are cut off, and an operator accepts the loss here. Two sets of one
     // generation would both go on for ever. So after a vote we skip the generation that a recovery takes.
     const hasVoted = governs(set) && ctx.state.epoch > set.epoch
-    const generation = Math.max(last?.generation ?? 0, rival?.generation ?? 0) + (hasVoted ? 2 : 1)
+    const generation = (last?.generation ?? 0) + (hasVoted ? 2 : 1)
     ctx.log(
       'warning',
       `going on with the data of this server, in generation ${generation}. Writes that it lacks ` +
@@ -112,7 +111,7 @@ export class Leadership {
     )
     ctx.emit({ type: 'giveUp' })
     this.lossAcceptedIn = generation
-    this.found(last, { generation, absorbed: rival?.origin ?? last?.absorbed, shard: last?.shard })
+    this.found(last, { generation, shard: last?.shard })
   }
 
   /** All members have voted for us after a loss of power, and we have the longest log (recovery.ts). */
@@ -158,8 +157,6 @@ export class Leadership {
       id,
       origin: last?.origin ?? id,
       generation: (last?.generation ?? 0) + 1,
-      founders: last?.founders,
-      absorbed: last?.absorbed,
       epoch: 1,
       leader: me.id,
       version: 1,
@@ -193,7 +190,7 @@ export class Leadership {
     })
     this.takingOver = null
     ctx.emit({ type: 'elected' })
-    if (!set.founding) ctx.log('notice', `elected as the leader of epoch ${set.epoch}.`)
+    ctx.log('notice', `elected as the leader of epoch ${set.epoch}.`)
     // After an election our vote for the epoch is on disk, so the others can save the new version of the set
     // while we do. A new set is announced only when we have saved it: after a crash we would otherwise not
     // know that we have founded it.

@@ -51,8 +51,6 @@ export const memberState = record({
   /** A copy of the deployment's record of members. It is saved here because it lists this server by `id`. */
   deployment: optional(deploymentRecord),
   site: optional(siteState),
-  /** An earlier set of the same deployment, which stops ours until an operator decides (`Rivals`). */
-  rival: optional(syncSet),
   /** The latest epoch that it has voted in or heard of. It accepts no leader of an earlier one. */
   epoch: count,
   /**
@@ -88,7 +86,6 @@ export interface MemberState extends Infer<typeof memberState> {}
 
 /** The fields of a server that has promised and confirmed nothing. */
 export const BLANK = {
-  rival: undefined,
   epoch: 0,
   dataEpoch: 0,
   replid: '',

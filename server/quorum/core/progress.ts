@@ -14,8 +14,6 @@ export class Contact {
   version = 0
   /** What its receipt for that version said; see `Durability.lacksSync`. */
   lacksSync = false
-  /** It has saved a version from after the founding, so it will join no other set, and its grants count. */
-  isBound = false
   /** The offset that it has confirmed, at which level, and on which connection. */
   feed = -1
   confirmed = -1
@@ -23,7 +21,7 @@ export class Contact {
   /** It has replies that wait for the commit offset; and the offset that it was last told. */
   waiting = false
   told = -1
-  /** A server with another ID accepts our heartbeats at its address, so it can be removed at once. */
+  /** A server with another ID accepts our heartbeats at its address, so it no longer counts as caught up. */
   displaced = false
   /** Another ID answers at its address, even if only to refuse: it has left the set, or lost its state. */
   hasLeft = false

@@ -4,7 +4,6 @@ import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
 import type { Address } from '../../peers/address.ts'
 import { isMember, MEMBERS_MAX, type Member, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
-import type { MemberProgress } from './events.ts'
 import type { Term } from './member-state.ts'
 import type { Contact } from './progress.ts'
 
@@ -21,7 +20,18 @@ interface LeaderView {
   isSaved(): boolean
 }
 
-/** A member is removed when it has not answered for this many lease times. */
+/** A server, as the leader sees it. */
+interface MemberProgress {
+  /** With its current address. */
+  readonly member: Member
+  /** It answers, and has the committed writes. */
+  readonly caughtUp: boolean
+}
+
+/** `gone`: it is to leave the set, if it is a member. */
+type Standing = MemberProgress & { readonly gone: boolean }
+
+/** A server that is no member is forgotten when it has not answered for this many lease times. */
 const GONE_LEASES = 10
 
 export class Reconfiguration {
@@ -45,8 +55,6 @@ export class Reconfiguration {
     const { set } = leader
     const statuses = this.statuses()
     const mode = ctx.state.directive
-    const stage = ctx.adapter?.nextStage(statuses) ?? null
-    if (stage !== null) return stage
     if (!leader.hasLease || !ctx.setting.isShardSettled || this.owesMode(mode)) return null
     // Switching the mode off takes two versions. Once a majority has saved `ending`, no election can revive
     // the set.
@@ -54,9 +62,8 @@ export class Reconfiguration {
     if (mode === 'no') return { ending: true }
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
     const leaseMs = ctx.setting.leaseMs
-    const members = this.mayChangeMembers()
-      ? nextMembers(set, this.byRecord(statuses), ctx.setting.minServers)
-      : null
+    const voters = ctx.setting.voters ?? set.members
+    const members = this.mayChangeMembers() ? nextMembers(set, this.byRecord(statuses, voters), voters.length) : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
     return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
@@ -97,13 +104,12 @@ export class Reconfiguration {
    * Applies the deployment's record: only its voters may join the set, and other members count as gone. One
    * stays for as long as the set would have no working majority without it.
    */
-  private byRecord(statuses: MemberProgress[]): MemberProgress[] {
+  private byRecord(statuses: MemberProgress[], voters: readonly Member[]): Standing[] {
     const {
       ctx,
       leader: { set },
     } = this
-    const voters = ctx.setting.voters
-    if (voters === null) return statuses
+    
     const working = statuses.filter(({ caughtUp, member }) => caughtUp && isMember(set, member.id)).length
     return statuses.map(({ member, caughtUp }) => {
       const votes = member.id === ctx.state.id || voters.some(({ id }) => id === member.id)
@@ -121,17 +127,16 @@ export class Reconfiguration {
     // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
     // up.
     const target = Math.max(leader.term.from, ctx.facts.commit.recentOffset)
-    const statuses = [{ member: { ...me, host }, caughtUp: leader.confirmedBy(me.id) >= target, gone: false }]
+    const statuses = [{ member: { ...me, host }, caughtUp: leader.confirmedBy(me.id) >= target }]
     for (const id of new Set([...set.members.map(member => member.id), ...leader.contacts.keys()])) {
       if (id === me.id) continue
       const contact = leader.contact(id)
       const heard = leader.isHeard(contact)
       const address = heard ? contact.link!.address : listed(id)
-      const wasMe = !heard && !listed(me.id) && address !== undefined && sameAddress(address, { ...me, host })
-      const gone = contact.displaced || wasMe || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
-      const caughtUp = heard && !gone && (set.founding || contact.isBound) && leader.confirmedBy(id) >= target
+      const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
+      const caughtUp = heard && !gone && leader.confirmedBy(id) >= target
       if (address !== undefined) {
-        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp, gone })
+        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp })
       } else if (gone) leader.contacts.delete(id)
     }
     return statuses
@@ -146,7 +151,7 @@ export class Reconfiguration {
  * One exception: a member that has lost its state leaves before its server joins again, if the majority stays
  * the same. Otherwise that server would be two of four members, and its next fault would stop the set.
  */
-function nextMembers(set: SyncSet, statuses: MemberProgress[], least: number): Member[] | null {
+function nextMembers(set: SyncSet, statuses: Standing[], least: number): Member[] | null {
   const { members } = set
   const newcomer = statuses.find(status => status.caughtUp && !isMember(set, status.member.id))
   const former = statuses.find(

@@ -10,13 +10,13 @@
  * operator acknowledges it.
  */
 import type { Report } from '../messages.ts'
-import { isRatified, reachedByMajority, type SyncSet } from '../sync-set.ts'
+import { governs, reachedByMajority, type SyncSet } from '../sync-set.ts'
 
 /** Whether every member of the set reports that it would take part. */
 export function isRecoverable(set: SyncSet, reportOf: (id: string) => Report | undefined): boolean {
   const agrees = (report: Report | undefined): boolean =>
     report?.setId === set.id && report.recoverable === true
-  return isRatified(set) && set.members.every(({ id }) => agrees(reportOf(id)))
+  return governs(set) && set.members.every(({ id }) => agrees(reportOf(id)))
 }
 
 /**

@@ -16,8 +16,8 @@
  *    first entry and has saved that fact (follower.ts, durability.ts).
  * 6. When a majority has confirmed the first entry, all inherited writes are committed with it (leader.ts).
  *
- * ../bootstrap.ts founds the first set from the deployment's list of voters, and ../automatic without such a
- * list. When a majority has lost data, `Leadership.acceptLoss` or recovery.ts founds the next generation.
+ * ../bootstrap.ts founds the first set from the deployment's list of voters. When a majority has lost data,
+ * `Leadership.acceptLoss` or recovery.ts founds the next generation.
  */
 
 import { assert } from '../../../shared/bytes/assert.ts'
@@ -75,7 +75,6 @@ export class Core {
   private changed(): void {
     const { ctx, leadership } = this
     if (leadership.role === 'leader-elect') return
-    ctx.adapter?.changed()
     if (ctx.state.set?.mode === 'no') leadership.becomeFollower()
     if (governs(ctx.state.set)) this.discovery.asynchronous = false
     this.state = this.currentState()
@@ -91,7 +90,7 @@ export class Core {
       if ((this.discovery.asynchronous && !isPaired(state.site)) || facts.isReplica) return 'pending'
       return callers.list().some(({ set }) => governs(set) && set.id !== ours) ? 'outsider' : 'forming'
     }
-    if (leader?.hasLease) return leader.mayServe ? 'leader' : 'forming'
+    if (leader?.hasLease) return 'leader'
     if (leader?.hadLease) return 'isolated'
     if (leader !== null && state.set.epoch === 1) return 'forming'
     return election !== null || !facts.isReplica ? 'candidate' : 'follower'
@@ -190,8 +189,6 @@ function dispatch(core: Core, event: Event): void {
       return durability.replaced()
     case 'foreignStream':
       // We are about to take a stream that belongs to no epoch, and must first save that we are not intact.
-      // If we kept the term, `settle` would make us intact again before the link's next attempt.
-      follower.term = null
       return durability.leaveStream()
     case 'directive':
       return setDirective(core, event.mode)
@@ -204,7 +201,7 @@ function dispatch(core: Core, event: Event): void {
     case 'found':
       return leadership.found(event.last, { members: event.members, shard: event.shard })
     case 'acceptLoss':
-      return leadership.acceptLoss(event.rival)
+      return leadership.acceptLoss()
     case 'acknowledgeLoss':
       return leader?.acknowledgeLoss()
     case 'stand':
@@ -291,13 +288,11 @@ function learn({ follower, leadership }: Core, set: SyncSet | null): void {
   if (set?.id !== leadership.leader?.set.id) follower.learn(set)
 }
 
-function reported(core: Core, ask: Ask, report: Report | null): void {
-  const { discovery, leadership } = core
+function reported({ discovery, leadership }: Core, ask: Ask, report: Report | null): void {
   if (ask.purpose === 'election') leadership.election?.answered(ask, report)
   else if (ask.purpose === 'join') discovery.joinAnswered(ask, report)
   else if (ask.purpose === 'chain' && report !== null) discovery.chainAnswered(ask, report)
   else if (ask.purpose === 'survey' && report !== null) discovery.surveyAnswered(report)
-  else if (ask.purpose === 'news') learn(core, report?.set ?? null)
 }
 
 /** A request is acted on at once, but as a rule it is answered only when its effects are saved. */

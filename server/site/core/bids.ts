@@ -59,7 +59,7 @@ export function enter(facts: Facts, bid: Bid): Action {
 
 function firstSet({ members, record }: Bid): SyncSet {
   const { generation, leaseMs, mode, origin } = record.charter
-  const unled = { epoch: 1, leader: '', version: 1, founding: false, ending: false }
+  const unled = { epoch: 1, leader: '', version: 1, founding: false, ending: false } as const
   return { id: origin, origin, generation, mode, leaseMs, members, ...unled }
 }
 

@@ -2,6 +2,7 @@
  * The part `turn`: what one request of a lone client costs each process, in counts that do not depend on the
  * speed of the machine (docs/internals/benchmark.md). There is one replica: of two, the slower would batch.
  */
+import { founder, foundRecord } from '../../support/record.ts'
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { until } from '../../support/appliance.ts'
@@ -48,9 +49,10 @@ async function holdfast(server: string, { wrapper }: Callgrind): Promise<Lineup>
     const args = [...SERVER, ...QUORUM, '--control-port', `${await freePort()}`, ...more]
     return startServer('holdfast', { ...counted, args, program: server })
   }
-  const primary = await start('--quorum-min-servers', '2')
+  const primary = await start()
   const follow = ['--replicaof', '127.0.0.1', `${primary.port}`]
   const replica = await start(...follow)
+  await foundRecord([primary, replica].map(founder))
   await untilInfo(primary, 'quorum_members_online', count => count === 2, PATIENCE_MS)
   const sentinel = await fixedSentinel(primary.port)
   const proxy = await startProxy([sentinel], { ...counted, program: join(server, '../../proxy/main.js') })

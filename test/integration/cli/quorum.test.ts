@@ -58,7 +58,7 @@ beforeAll(async () => {
   target = at(sentinel)
 })
 
-test('the mode is refused beside a replica that cannot keep it, and saved everywhere otherwise', async () => {
+test('the mode is refused beside a replica that cannot keep it or without a record, and saved everywhere otherwise', async () => {
   expect((await until()).quorumWrites).toBeNull()
   const args = ['--replicaof', '127.0.0.1', `${servers[0].port}`, '--replica-announced', 'no']
   const foreign = await startServer('redis', { args })
@@ -72,6 +72,8 @@ test('the mode is refused beside a replica that cannot keep it, and saved everyw
   await expect.poll(() => known('REPLICAS'), PATIENCE).not.toContain(at(foreign))
   await foreign.kill9()
   await expect.poll(() => ask(servers[0], 'INFO replication'), PATIENCE).toContain('connected_slaves:2')
+  expect(await mistake('quorum-writes', 'receipt', target)).toContain('"holdfast members found')
+  expect((await holdfast('members', 'found', '-u', target)).code).toBe(0)
   expect(await holdfast('quorum-writes', 'receipt', target)).toEqual({
     code: 0,
     out: 'Quorum writes of shop are on: receipt.\n',

@@ -16,22 +16,24 @@ function named(said: () => Promise<unknown> | string, about: string): Promise<st
 }
 
 test.concurrent('a shard comes back without its files', async () => {
-  const args = ['--quorum-writes', 'receipt', '--quorum-min-servers', '2', '--appendonly', 'yes']
-  const nodes = await Promise.all(Array.from({ length: 4 }, () => ClusterServer.start('holdfast', args)))
-  const [kept, lost, , itsReplica] = nodes as [ClusterServer, ClusterServer, ClusterServer, ClusterServer]
-  expect((await holdfast('cluster', 'create', ...nodes.map(at))).code).toBe(0)
+  const args = ['--quorum-writes', 'receipt', '--appendonly', 'yes']
+  const nodes = await Promise.all(Array.from({ length: 6 }, () => ClusterServer.start('holdfast', args)))
+  const [kept, lost] = nodes
+  expect((await holdfast('cluster', 'create', ...nodes.map(at), '--replicas', '2')).code).toBe(0)
+  const roles = await Promise.all(nodes.map(node => node.ask('ROLE')))
+  const shard = nodes.filter((node, n) => node === lost || roles[n][2] === lost.port)
   await kept.demand('SET', SHARD_KEYS[0], 'kept')
   await kept.ask(
     'FUNCTION',
     'LOAD',
     "#!lua name=shop\nredis.register_function('f', function() return 42 end)",
   )
-  await Promise.all([lost, itsReplica].map(({ process }) => process.kill9()))
-  for (const { process } of [lost, itsReplica]) {
+  await Promise.all(shard.map(({ process }) => process.kill9()))
+  for (const { process } of shard) {
     for (const name of readdirSync(process.directory))
       rmSync(join(process.directory, name), { recursive: true })
   }
-  await Promise.all([lost, itsReplica].map(({ process }) => process.start()))
+  await Promise.all(shard.map(({ process }) => process.start()))
   await kept.demand('CONFIG', 'SET', 'cluster-node-timeout', '1000')
 
   const command = await named(() => kept.ask('GET', SHARD_KEYS[0]), 'cluster fix')
@@ -46,9 +48,9 @@ test.concurrent('a shard comes back without its files', async () => {
   const { code, err } = await holdfast(...command)
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('slots 8192-16383 are lost') })
   expect(await kept.ask('GET', SHARD_KEYS[0])).toBe('kept')
-  const replies = await Promise.all([lost, itsReplica].map(node => node.ask('FCALL', 'f', 1, SHARD_KEYS[2])))
+  const replies = await Promise.all(shard.map(node => node.ask('FCALL', 'f', 1, SHARD_KEYS[2])))
   expect(replies).toContain(42)
-  expect(String(await kept.ask('CLUSTER', 'NODES')).match(/\n/g)).toHaveLength(4)
+  expect(String(await kept.ask('CLUSTER', 'NODES')).match(/\n/g)).toHaveLength(6)
   await Promise.all(nodes.map(({ process }) => process.kill9()))
 })
 

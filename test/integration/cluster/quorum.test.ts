@@ -1,4 +1,5 @@
 /* Two shards of three processes each, with quorum writes. */
+import { foundRecord } from '../../support/record.ts'
 import { expect, test } from 'vitest'
 import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
 
@@ -14,6 +15,7 @@ test('confirmed writes survive a migration, and kill -9 of its target', async ()
   for (const [i, server] of servers.entries())
     for (const other of servers.slice(0, i)) await server.meet(other)
   for (const [i, replica] of servers.slice(2).entries()) await replica.follow(servers[i % 2]!)
+  for (const shard of [0, 1]) await foundRecord(servers.filter((_, i) => i % 2 === shard))
 
   const confirmed: string[] = []
   let running = servers

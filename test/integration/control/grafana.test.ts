@@ -4,6 +4,7 @@
  * every panel and rule. promtool checks what each kind of process exports.
  */
 
+import { founder, foundRecord } from '../../support/record.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
@@ -82,7 +83,9 @@ async function storm(server: ServerProcess): Promise<void> {
 
 /** Switches quorum writes on, and writes to whichever is the primary until its waits have been scraped. */
 async function joinQuorum(servers: ServerProcess[]): Promise<void> {
-  const requests = ['CONFIG SET quorum-min-servers 2', 'CONFIG SET quorum-writes receipt', 'INCR n']
+  const roles = await Promise.all(servers.map(server => founder(server).ask('ROLE')))
+  await foundRecord((roles[0][0] === 'master' ? servers : servers.toReversed()).map(founder))
+  const requests = ['CONFIG SET quorum-writes receipt', 'INCR n']
   const written = async () => {
     await sleep(PAUSE_MS)
     for (const server of servers) {

@@ -2,6 +2,7 @@
  * The topology page in a real browser, with a live appliance: what an operator sees and does during a planned
  * failover and a real one. Screenshots are stored in screenshots/.
  */
+import { founder, foundRecord } from '../../support/record.ts'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -166,9 +167,9 @@ test('a primary that dies: the page says who took over, why, and what is missing
 test('with quorum writes: the sync set, and what to do without a majority', async () => {
   const switchOn = async () => {
     const client = await servers[0]!.connect()
-    await client.send('CONFIG', 'SET', 'quorum-min-servers', '2')
     return (await client.send('CONFIG', 'SET', 'quorum-writes', 'receipt').finally(() => client.close())).kind
   }
+  await foundRecord(servers.map(founder))
   await expect.poll(switchOn).not.toBe('error')
   await untilShown('.sync-set', 'Quorum writes: receipt 2 of 2 must have a write')
   await expect.poll(() => shown('.sync-set dl')).toMatch(/commit offset\s+\d.*lease\s+\d+ ms/s)

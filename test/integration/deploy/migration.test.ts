@@ -250,11 +250,11 @@ for (const peer of ['redis', 'redis-8.8', 'valkey-9.1'] as const) {
     await follow(['Before', ...steps], ['holdfast-1', 'holdfast-2'])
     // Whoever has come over may have switched quorum writes on. Two servers can keep them, if both run.
     for (const name of ['holdfast-1', 'holdfast-2']) {
-      const directives = 'quorum-min-servers 2 quorum-lease 5000 quorum-timeout 60000'
+      const directives = 'quorum-lease 5000 quorum-timeout 60000'
       await machines.run(name, `redis-cli -p 6379 config set ${directives}`)
     }
+    await machines.run('redis-1', 'holdfast members found -p 26379')
     await machines.run('redis-1', 'holdfast quorum-writes receipt -p 26379')
-    if (peer !== 'valkey-9.1') await machines.run('redis-1', 'holdfast members found -p 26379')
     await follow(['The way back'], old)
   })
 }

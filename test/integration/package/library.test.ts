@@ -174,7 +174,7 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
   await using appliance = await startAppliance({
     quorumWrites: 'receipt',
     sentinels: 1,
-    config: { ...config, user: ['default', 'on', 'nopass', '~*', '&*', '+@all', '-deployment'] },
+    config: { ...config, user: ['reader', 'on', '>one', '~*', '+get'] },
   })
   const [first] = appliance.servers
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')

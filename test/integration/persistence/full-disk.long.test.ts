@@ -1,4 +1,5 @@
 /* Starts on a disk that another file has filled. Each process sees its files on a tmpfs of its own. */
+import { founder, foundRecord } from '../../support/record.ts'
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -89,9 +90,10 @@ describe.skipIf(obstacle())('on a full disk', () => {
   })
 
   test('a member of a sync set starts, and leads only when it can save its vote', async () => {
-    const args = ['--appendonly', 'yes', '--quorum-writes', 'receipt', '--quorum-min-servers', '1']
+    const args = ['--appendonly', 'yes', '--quorum-writes', 'receipt']
     const options = { directory: newDirectory(), args }
     const before = await startHoldfast(options)
+    await foundRecord([founder(before)])
     await expect.poll(() => ask(before, 'SET a 1')).toBe('OK')
     await before.stop()
     const [member, , makeRoom] = await startFull(startHoldfast, options)

@@ -1,4 +1,5 @@
 // Three hosts with a server and a sentinel each, and the condition under which they count as healthy.
+import { type Founder, foundRecord } from '../../support/record.ts'
 import { join } from 'node:path'
 import { until } from '../clock.ts'
 import { type Deployment, expectRunning, findPrimary, type Settings } from '../deployment.ts'
@@ -11,6 +12,10 @@ const masterName = 'mymaster'
 /** The ports of `holdfast up`, which the examples in docs/without-proxy.md use. */
 const serverPort = 6379
 const firstSentinelPort = 26379
+
+function founderOf({ connection, host, port }: Daemon): Founder {
+  return { host: host.address, port, ask: (...request) => connection.ask(...request) }
+}
 
 export class Appliance implements Deployment {
   readonly system: System
@@ -36,6 +41,7 @@ export class Appliance implements Deployment {
           `sentinel monitor ${masterName} ${first} 2`,
           `sentinel down-after-milliseconds ${masterName} ${downAfterMs}`,
           `sentinel failover-timeout ${masterName} 10000`,
+          ...(system.quorum ? [`sentinel deployment-id ${masterName} lab`] : []),
         ]),
     )
     this.primary = this.servers[0]!
@@ -52,6 +58,7 @@ export class Appliance implements Deployment {
       return connected_slaves === '2' ? undefined : 'the replicas have not connected'
     })
     for (const sentinel of appliance.sentinels) sentinel.start()
+    if (system.quorum) await foundRecord(appliance.servers.map(founderOf), appliance.sentinels.map(founderOf))
     await until(() => appliance.defect())
     return appliance
   }

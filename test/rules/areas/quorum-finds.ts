@@ -3,8 +3,6 @@ import { rowsIn } from '../rows.ts'
 import type { Edit, Rule } from '../rules.ts'
 
 const CORE = 'server/quorum/core'
-const AUTOMATIC = 'server/quorum/automatic'
-const CENSUS = `${AUTOMATIC}/census.ts`
 const RELIEF = 'server/node/disk-relief.ts'
 const SUMMARY = 'shared/replication/sync-set-summary.ts'
 const FOUNDERS = 'simulation/quorum/founders.test.ts'
@@ -13,7 +11,6 @@ const LOST_DISKS = 'simulation/quorum/lost-disks.test.ts'
 const QUESTIONS_WAIT: Edit = [`${CORE}/step.ts`, '(isQuestion || isUnsavedVote)', 'isUnsavedVote']
 
 const ofSet = rowsIn('simulation/quorum/mends.test.ts')
-const ofFounding = rowsIn(FOUNDERS)
 const ofShard = rowsIn('simulation/cluster-quorum/mends.test.ts')
 
 export const rules: Rule[] = [
@@ -93,53 +90,10 @@ export const rules: Rule[] = [
   },
 
   {
-    name: 'a set is founded without a primary that shuts down for good after it was counted',
-    off: [[CENSUS, 'const servers = Number(count)', 'const servers = Math.max(Number(count), this.known)']],
-    scenario: [LOST_DISKS, 'each sentinel can lower only its own count of servers'],
-    fails: /expected \[ 'forming', 'forming' \]/,
-  },
-  ofSet('and without one that is gone behind a partition', /expected 'forming'/, [
-    'sentinel/core/monitoring/monitor.ts',
-    "|| inst.quorum?.state === 'forming'",
-    '',
-  ]),
-  ofSet('the count of a sentinel that has lost its disk does not hold up a founding', /expected 'forming'/, [
-    CENSUS,
-    'up ? now() + UP_MS :',
-    '',
-  ]),
-  ofFounding(
-    'a replica of an unfinished founding follows its restarted primary',
-    /the replica has its link/,
-    [`${CORE}/step.ts`, 'follower.term = null', ''],
-  ),
-  ofFounding(
-    'a planned failover that meets the end of the founding is an election',
-    /the states after the failover/,
-    [`${CORE}/leader.ts`, 'if (this.set.founding && governs(set)) ctx.changed()', ''],
-  ),
-  ofFounding('a new set does not give way to one that was abandoned after its call', /the new set serves/, [
-    `${AUTOMATIC}/rivals.ts`,
-    'isProvisional(stranger.set) ? 0 :',
-    '',
-  ]),
-  {
-    name: 'a founder that was promoted before it heard of the finished set does not stop the others',
-    off: [[`${AUTOMATIC}/founder.ts`, 'if (!follows)', 'if (false)']],
-    scenario: [FOUNDERS, 'is abandoned if that one is promoted'],
-    fails: /to not include/,
-  },
-  {
-    name: 'a leader that completed its set unheard joins the one that the others have founded',
-    off: [[`${AUTOMATIC}/founder.ts`, 'if (declines &&', 'if (false &&']],
-    scenario: [FOUNDERS, 'gives way to one that this founder makes with two other servers'],
-    fails: /no quorum_members:5/,
-  },
-  {
-    name: 'sentinels do not wait for a provisional set whose founder is gone',
+    name: 'sentinels do not wait for a new set whose founder is gone',
     off: [['sentinel/core/monitoring/info.ts', 'forgetAbandonedSets(master)', '']],
     scenario: [FOUNDERS, 'a founder that is gone with a set which only they have heard of'],
-    fails: /no quorum_state:forming/,
+    fails: /the successor/,
   },
 
   ofShard(

@@ -92,8 +92,12 @@ export const rules: Rule[] = [
     LOST,
     [RECONFIGURATION, '!leader.hasLease ||', ''],
     [RECONFIGURATION, 'this.mayChangeMembers() ?', 'true ?'],
-    // These two only let it happen within the short partitions of random runs.
-    [RECONFIGURATION, 'GONE_LEASES * set.leaseMs', 'set.leaseMs / 2'],
+    // These two only let it happen in the short partitions of random runs, without a change of the record.
+    [
+      RECONFIGURATION,
+      '!votes && isSpare',
+      'member.id !== ctx.state.id && ctx.now - this.leader.contact(member.id).heardAt > set.leaseMs / 2',
+    ],
     [RECONFIGURATION, 'members.length > least', 'true'],
   ),
   rule('a new leader waits for the end of the old lease', STALE, [

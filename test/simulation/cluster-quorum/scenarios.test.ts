@@ -1,19 +1,28 @@
 /* Quorum writes in the shards of a cluster, one case a test, on real nodes in virtual time. */
 import { describe, expect, test } from 'vitest'
 import { recover } from '../../../cli/jobs/cluster/recover.ts'
-import { clusterOf, idOf, PORT } from '../cluster/shards.ts'
+import { clusterOf, idOf, PORT, RECORDED } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
 import { Writer } from '../cluster/writer.ts'
 import { statusOf } from '../quorum/status.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
+import { ToolProcess } from '../world/tool-ports.ts'
 import { KEY, ONE, Scene, SLOT } from './scene.ts'
 
 const movedTo = ({ host }: Machine, kind = 'MOVED'): string => `-${kind} ${SLOT} ${host}:${PORT}`
 
+/** Shards with their records, and without quorum writes. */
+function recorded(shards: number): Scene {
+  const it = new Scene(shards, [RECORDED])
+  it.found()
+  it.world.run(500)
+  return it
+}
+
 describe('the mode', () => {
   test('is switched on and off while a shard serves, which then fails over by the bus again', () => {
-    const it = new Scene(1, [])
+    const it = recorded(1)
     const [a, b] = it.a
     it.demand(a, 'CONFIG SET quorum-writes receipt')
     it.heal()
@@ -27,7 +36,7 @@ describe('the mode', () => {
   })
 
   test('comes on although a founder takes over before it has heard of the set', () => {
-    const it = new Scene(1, [])
+    const it = recorded(1)
     const [a, b, c] = it.a
     it.demand(a, `SET ${KEY} 1`)
     // A ping of the bus during the founding would tell it.
@@ -41,16 +50,21 @@ describe('the mode', () => {
     expect(it.ask(b, `INCR ${KEY}`)).toBe(':2')
   })
 
-  test('is refused with the reason where a shard is too small', () => {
-    const reason = '2 of 3 servers (quorum-min-servers) are in sync'
-    const running = new Scene(1, [], 2)
-    expect(running.ask(running.a[0], 'CONFIG SET quorum-writes receipt')).toContain(reason)
-    const started = new Scene(1, ['quorum-writes receipt'], 2)
-    expect(started.ask(started.a[0], `SET ${KEY} 1`)).toMatch(`-NOREPLICAS No quorum: ${reason}. `)
+  test('waits for a record, and names the command that makes it', async () => {
+    const running = new Scene(1, [])
+    const command = '"holdfast members found"'
+    expect(running.ask(running.a[0], 'CONFIG SET quorum-writes receipt')).toContain(command)
+    const started = new Scene(2, ['quorum-writes fsync', 'deployment-id ""'])
+    expect(started.ask(started.a[0], `SET ${KEY} 1`)).toContain(command)
+    const tool = new ToolProcess(started.world, {})
+    const { code, stderr } = await tool.run(['members', 'found', '-u', `${started.a[0].host}:${PORT}`])
+    expect(code, stderr).toBe(0)
+    started.heal()
+    expect(started.ask(started.a[0], `SET ${KEY} 1`)).toBe('+OK')
   })
 
   test('must be on at both ends of an atomic migration', () => {
-    const it = new Scene(2, [])
+    const it = recorded(2)
     it.demand(it.a[0], 'CONFIG SET quorum-writes receipt')
     it.world.run(500)
     const refusal = `both shards or in neither: the node ${idOf(it.b[0])} has no sync set`
@@ -197,7 +211,7 @@ describe('members and their shard', () => {
     const [a, , c] = it.a
     const [b] = it.b
     it.demand(c, `CLUSTER REPLICATE ${idOf(b)}`)
-    it.until(() => statusOf(b).members.includes(statusOf(c).id))
+    it.until(() => statusOf(c).members.includes(statusOf(b).id))
     expect(statusOf(a).members).not.toContain(statusOf(c).id)
     it.demand(c, 'CLUSTER RESET')
     it.world.run(1000)

@@ -4,6 +4,7 @@ import { Digest } from '../../../server/cluster/bus/packet.ts'
 import type { Cluster } from '../../../server/cluster/cluster.ts'
 import { runTask, type Task } from '../../../server/scheduler/task.ts'
 import { keySlot, SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import { found, lacksRecord } from '../quorum/record.ts'
 import { isLimited, Manners, type Subject } from '../scenarios/strains.ts'
 import { Caller } from '../world/caller.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -67,12 +68,15 @@ export class Shards {
   onRequest: (server: Machine, words: readonly string[]) => void = () => {}
   /** Those that pass for an earlier release. */
   readonly unupgraded = new Set<Machine>()
+  /** Whether `form` founds the shards: they have quorum writes, and the setup has no `deployment-id`. */
+  readonly foundsItself: boolean
   private readonly operator: Life
 
   /** No process runs yet. */
   constructor(seed: number, setup: ClusterSetup) {
     this.world = new World(seed, setup.written)
-    this.setup = setup
+    this.foundsItself = lacksRecord(setup.directives.join()) && setup.written === undefined
+    this.setup = this.foundsItself ? { ...setup, directives: [RECORDED, ...setup.directives] } : setup
     this.manners = new Manners(this.world)
     this.operator = new Life(this.world.time, 'operator')
     for (let i = 0; i < setup.servers; i++) this.addServer()
@@ -130,7 +134,14 @@ export class Shards {
     world.runUntil(() => servers.every(({ isReady }) => isReady))
     if (!areAcquainted) this.introduce()
     this.settle()
+    if (this.foundsItself) this.found()
     return this
+  }
+
+  /** Gives each shard its record, with all its nodes as voters. */
+  found(): void {
+    const shards = Map.groupBy(this.servers, server => this.primaryOf(server))
+    for (const [primary, nodes] of shards) found(this.world, [...new Set([primary, ...nodes])])
   }
 
   private installNodesFiles(): void {

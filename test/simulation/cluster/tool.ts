@@ -55,7 +55,7 @@ export async function useTool<T>(shards: Shards, work: Work<T>): Promise<T> {
 export async function formAndFound(shards: Shards): Promise<void> {
   if (shards.world.written) return createLikeUp(shards)
   shards.form()
-  if (shards.servers[0]!.node.deployment.id !== '') await useTool(shards, adopt)
+  if (!shards.foundsItself && shards.servers[0]!.node.deployment.id !== '') await useTool(shards, adopt)
 }
 
 async function createLikeUp(shards: Shards): Promise<void> {

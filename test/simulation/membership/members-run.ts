@@ -1,7 +1,7 @@
 /*
  * A deployment with a record, which an operator founds and changes through faults. No second sync set may
  * serve unless the operator has accepted a loss, and it must end whole, with the voters as its sync set. Without
- * quorum writes it must only end whole.
+ * quorum writes it must only end whole. A plan without `voters` makes all servers voters, and has more clients.
  */
 import { type Done, names } from '../attempts.ts'
 import { illness } from '../checkers/health.ts'
@@ -9,6 +9,7 @@ import { demand } from '../checkers/violation.ts'
 import { cutOff } from '../quorum/faults.ts'
 import { ListClient } from '../quorum/list-client.ts'
 import { PATIENCE_MS, QuorumRun } from '../quorum/quorum-run.ts'
+import { setIllness } from '../quorum/status.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import type { Hooks } from '../scenarios/run.ts'
 import type { VirtualDisk } from '../world/disk.ts'
@@ -27,7 +28,7 @@ export class MembersRun extends QuorumRun<MembersPlan> {
   constructor(plan: MembersPlan, hooks: Hooks) {
     super({ ...plan, setup: { ...plan.setup, id: plan.up ? undefined : 'one' } }, hooks)
     const { deployment } = this
-    this.history.isPromised = true
+    this.history.isPromised = 'voters' in plan
     // A founding that is typed when no member's disk is left begins a new deployment.
     this.operator.onFounding = () => {
       const isGone = !deployment.servers.some(({ disk }) => this.holders.has(disk))
@@ -41,6 +42,7 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     for (const host of deployment.hosts) host.boot()
     await deployment.world.pass(100)
     operator.found()
+    if (!('voters' in plan)) return this.startClients()
     const clients = (['sentinels', 'sticky', 'any'] as const).map(
       finds => new ListClient(deployment, finds, { finds, appends: 0.7, pauseMs: 150 }, history),
     )
@@ -55,8 +57,7 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     return this.illness() ?? this.silenceSince(this.actedAt)
   }
 
-  /** The sentinels know all servers from the record. */
-  protected override attend(): void {}
+  
 
   protected override begin(kind: MembersFaultKind, dice: SeededRandom, ms: number): Done {
     const { deployment } = this
@@ -101,7 +102,7 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     super.accept()
   }
 
-  protected override considerLoss(): void {
+  private considerLoss(): void {
     const { deployment, operator } = this
     const { mode, servers } = deployment
     if (!servers.some(({ node }) => (mode === 'no' ? node.deployment.record : node.quorum.governs))) {
@@ -109,13 +110,13 @@ export class MembersRun extends QuorumRun<MembersPlan> {
       for (const server of this.everyServer) if (!servers.includes(server)) server.kill()
       operator.foundAnew()
     } else if (mode === 'no') operator.appointHolder()
-    else if (this.damage.hasNoMajority()) super.considerLoss()
+    else if (this.damage.hasNoMajority()) this.acceptLoss()
     else if (!operator.isKnown) operator.appoint(servers.find(({ node }) => node.quorum.governs))
   }
 
   protected override illness(): string | null {
     const { deployment, operator } = this
-    const wrong = (operator.work && `the tool: ${operator.work}`) ?? illness(deployment)
+    const wrong = (operator.work && `the tool: ${operator.work}`) ?? illness(deployment) ?? ('voters' in this.plan ? null : setIllness(deployment))
     if (wrong !== null) return wrong
     const { node } = deployment.primaries[0]
     const idsOf = members =>

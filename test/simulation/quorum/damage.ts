@@ -49,8 +49,6 @@ export class Damage {
   private mark: { id: string; offset: number } | null = null
   /** No disk has been damaged, replaced or taken away so far. */
   private isUnharmed = true
-  /** The member IDs of the sync set with which a process has last ended. */
-  private lastMembers: readonly string[] = []
 
   constructor(group: Group, time: VirtualClock, losses: Losses) {
     this.group = group
@@ -61,8 +59,6 @@ export class Damage {
   /** A process ends in any way. */
   ended(server: Machine): void {
     if (!server.isReady) return
-    const { governs, set } = server.node.quorum
-    if (governs) this.lastMembers = set!.members.map(({ id }) => id)
     this.losses.note(server)
     const hasFile = server.node.persistence.aof.state === 'on' && !this.unproven.has(server.disk)
     // A server tries a failed disk again only once a second.
@@ -138,15 +134,6 @@ export class Damage {
     const intact = ready.filter(({ disk }) => !this.damaged.has(disk)).map(server => statusOf(server).id)
     const sets = ready.map(server => statusOf(server).members).filter(members => members.length > 0)
     return sets.some(members => members.filter(id => intact.includes(id)).length <= members.length / 2)
-  }
-
-  /** Whether a member is gone for good, no majority is intact, and no server knows their set or has a key. */
-  hasVanished(): boolean {
-    const servers = this.group.servers()
-    if (servers.some(({ node }) => node.quorum.governs || node.server.keyspace.keys() > 0)) return false
-    const left = servers.filter(({ node }) => this.lastMembers.includes(node.quorum.memberId))
-    const intact = left.filter(({ disk }) => !this.damaged.has(disk))
-    return left.length < this.lastMembers.length && 2 * intact.length < this.lastMembers.length
   }
 
   private keepsUp({ disk, isPaused, isReady, node }: Machine): boolean {

@@ -14,7 +14,7 @@ export interface QuorumSetup {
   readonly mode: Mode | 'no'
   /** They start without the mode, and an operator sets it while they serve. */
   readonly late: boolean
-  /** With `late`: the dice of faults that strike as a set is completed. */
+  /** With `late`: the dice of faults that strike as a set is founded. */
   readonly ambush?: number
   readonly leaseMs: number
   readonly timeoutMs: number
@@ -49,7 +49,7 @@ export class Deployment extends Appliance {
   private switched = new Set<VirtualDisk>()
 
   constructor(seed: number, setup: Setup, quorum: QuorumSetup) {
-    super(seed, setup)
+    super(seed, setup, quorum.mode !== 'no')
     this.quorum = quorum
     this.mode = quorum.late ? 'no' : quorum.mode
     this.moreDirectives = index => this.directivesOf(index)

@@ -1,6 +1,7 @@
 /* Faults and commands that the random runs do not have, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
 import type { Machine } from '../world/machine.ts'
+import { found } from './record.ts'
 import { Trio, WAITING } from './trio.ts'
 
 const ONE = '$1\r\n1'
@@ -190,7 +191,7 @@ describe('replies', () => {
     const it = new Trio()
     const script = "EVAL return(redis.call('get','kept')) 0"
     it.ask(it.servers[0], 'SET kept 1')
-    const outside = it.add('replica-announced no')
+    const outside = it.add('replica-announced no\ndeployment-id ""')
     it.isolate(outside)
     it.world.run(500)
     expect(it.ask(outside, script)).toMatch(/^-MASTERDOWN .* has no data yet/)
@@ -251,6 +252,7 @@ describe('writes go on', () => {
   test.each(['no', 'receipt'])('when fsync is asked for after %s, and the replicas have no file', mode => {
     const it = new Trio(`quorum-writes ${mode}\nappendonly no`)
     const [a] = it.servers
+    if (mode === 'no') it.record()
     it.ask(a, 'CONFIG SET appendonly yes')
     it.world.run(500)
     const reply = it.ask(a, 'CONFIG SET quorum-writes fsync')
@@ -259,9 +261,10 @@ describe('writes go on', () => {
   })
 
   test('when the mode is asked for on a primary without masterauth', () => {
-    const it = new Trio('', 1)
+    const it = new Trio('deployment-id one', 1)
     const [a] = it.servers
     for (let i = 0; i < 2; i++) it.add('requirepass secret\n')
+    found(it.world, it.servers)
     it.world.run(500)
     it.ask(a, 'CONFIG SET quorum-writes receipt')
     expect(it.ask(a, 'SET key 1')).toMatch(/^-NOREPLICAS .* \(10.0.1.2:6379 answers NOAUTH/)
@@ -310,14 +313,14 @@ describe('the sync set', () => {
     expect(it.ask(empty, 'QUORUM ACCEPT-LOSS')).toMatch(/^-ERR this server knows no sync set/)
   })
 
-  test('that cannot be founded in the mode fsync is founded once a weaker mode is set', () => {
-    const it = new Trio('quorum-writes fsync', 2)
+  test('that can confirm nothing in the mode fsync serves once a weaker mode is set', () => {
+    const it = new Trio('deployment-id one\nquorum-writes fsync', 1)
     const [a] = it.servers
-    it.add('quorum-writes no\nappendonly no\n')
+    for (let n = 0; n < 2; n++) it.add('quorum-writes no\nappendonly no\n')
+    found(it.world, it.servers)
     it.world.run(2000)
-    expect([it.info(a, 'state'), it.ask(a, 'CONFIG SET quorum-writes receipt')]).toEqual(['forming', '+OK'])
-    it.until(a, 'state', 'leader')
-    expect(it.info(a, 'members')).toBe('3')
+    expect(it.ask(a, 'SET k v')).not.toBe('+OK')
+    expect([it.ask(a, 'CONFIG SET quorum-writes receipt'), it.ask(a, 'SET k v')]).toEqual(['+OK', '+OK'])
   })
 
   test('takes back a removed member that has promised a later epoch to itself', () => {
@@ -330,11 +333,15 @@ describe('the sync set', () => {
       it.world.time.after(10, () => d.losePower())
     })
     it.ask(d, 'REPLICAOF NO ONE')
+    it.world.run(3000)
+    it.list(it.servers.slice(0, 3))
     it.until(a, 'members', '3')
     it.world.onNote.clear()
     it.world.network.heal()
     d.boot()
-    it.world.run(30_000)
+    it.world.run(10_000)
+    it.list()
+    it.until(a, 'members', '4')
     expect([it.info(a, 'members'), it.info(d, 'trouble')]).toEqual(['4', undefined])
   })
 })

@@ -1,6 +1,6 @@
 /* What happens only in quorum runs, in addition to the faults of all runs. */
 import type { Done } from '../attempts.ts'
-import { aServer, FAULTS, type FaultKind } from '../scenarios/faults.ts'
+import { FAULTS, type FaultKind } from '../scenarios/faults.ts'
 import type { Machine } from '../world/machine.ts'
 import type { SeededRandom } from '../world/random.ts'
 import type { Deployment } from './deployment.ts'
@@ -8,8 +8,6 @@ import type { Deployment } from './deployment.ts'
 type Begin = (deployment: Deployment, dice: SeededRandom, ms: number) => Done
 type Strike = (deployment: Deployment, server: Machine, ms: number) => void
 
-const SERVERS_MIN = 3
-const SERVERS_MAX = 5
 /** How long after down-after an election may still begin and be struck. */
 const ELECTION_WAIT_MS = 500
 const LAG_MS = 150
@@ -85,13 +83,13 @@ function ambush(deployment: Deployment, dice: SeededRandom, ms: number): void {
   world.time.after(setup.downAfterMs + ELECTION_WAIT_MS, () => deployment.onElection.delete(spring))
 }
 
-/** Strikes while the founders hear that their set is complete, each time until the result is called. */
+/** Strikes while the founders hear of their set, each time until the result is called. */
 export function ambushFounding(deployment: Deployment, dice: SeededRandom): () => void {
   const { world } = deployment
   const founders = new Set<Machine>()
   const spring = (who: string, text: string): void => {
     const founder =
-      text.includes('of the provisional sync set') && deployment.servers.find(({ host }) => host === who)
+      text.includes('elected as the leader of epoch 1.') && deployment.servers.find(({ host }) => host === who)
     if (!founder || founders.has(founder)) return
     founders.add(founder)
     const delayMs = dice.unit() * dice.pick([1, 4, 10])
@@ -183,15 +181,6 @@ export const QUORUM_FAULTS = {
     for (const [from, to] of cut) world.network.cut(from!, to!)
     world.time.after(ms, () => world.network.heal())
     return cut.map(link => link.join('>')).join(' ') || null
-  },
-  'scale up': deployment => (deployment.servers.length < SERVERS_MAX ? deployment.scaleUp().host : null),
-  'scale down'(deployment, dice, ms) {
-    if (deployment.servers.length <= SERVERS_MIN) return null
-    const server = dice.chance(0.5) ? aServer(deployment, dice) : deployment.servers.at(-1)!
-    deployment.removeServer(server)
-    server.signal('SIGTERM')
-    deployment.world.time.after(ms, () => server.kill())
-    return server.host
   },
   'other mode'(deployment) {
     if (deployment.mode === 'no') return null

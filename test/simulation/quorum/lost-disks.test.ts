@@ -3,38 +3,11 @@ import { describe, expect, test } from 'vitest'
 import { parseInfo } from '../../../shared/health/fields.ts'
 import { ofQuorumWrites } from '../../../shared/health/sync-set.ts'
 import { summarizeSyncSet } from '../../../shared/replication/sync-set-summary.ts'
-import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { infoAt } from './status.ts'
 import { Trio } from './trio.ts'
 
 const ONE = '$1\r\n1'
 const REFUSED = expect.stringMatching(/^-(NOREPLICAS|READONLY|MASTERDOWN)/)
-
-/** All servers die with a confirmed write. The first three lose their disks, and start again. */
-function afterLoss(size: number, withSentinel = false) {
-  const it = new Trio('quorum-writes receipt', size)
-  const [a] = it.servers
-  const sentinel = withSentinel
-    ? new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`)
-    : null
-  sentinel?.boot()
-  it.until(a, 'members_online', String(size))
-  it.ask(a, 'SET kept 1')
-  it.world.run(1500)
-  for (const server of it.servers) server.kill()
-  it.world.run(5000)
-  const [wiped, survivors] = [it.servers.slice(0, 3), it.servers.slice(3)]
-  for (const server of wiped) {
-    it.wipe(server)
-    server.boot()
-  }
-  it.world.run(3000)
-  const comeBack = () => {
-    for (const server of survivors) server.boot()
-    it.world.run(3000)
-  }
-  return { it, a, sentinel, survivor: survivors[0], comeBack }
-}
 
 const everywhere = (it: Trio, line: string) => it.servers.map(server => it.ask(server, line))
 
@@ -46,24 +19,20 @@ function expectUnited(it: Trio, leader, key: string): void {
   expect(it.info(leader, 'trouble')).toBe(undefined)
 }
 
-describe.each([4, 5])('of %i servers, three lose their disks and start first', size => {
-  test('a sentinel keeps them from founding a set', () => {
-    const { it, a, survivor, comeBack } = afterLoss(size, true)
-    expect(it.ask(a, 'SET new 1')).toMatch(`-NOREPLICAS No quorum: ${size - 3} of the ${size} known servers`)
-    comeBack()
-    expect(it.ask(a, 'GET kept')).toEqual(REFUSED)
-    expect(it.ask(survivor, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
-    expectUnited(it, survivor, 'kept')
-  })
-
-  test('without one, a set that is still empty gives way', () => {
-    const { it, survivor, comeBack } = afterLoss(size)
-    comeBack()
-    expect(everywhere(it, 'SET new 1')).toEqual(it.servers.map(() => REFUSED))
-    expect(everywhere(it, 'GET kept')).not.toContain('$-1')
-    expect(it.ask(survivor, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
-    expectUnited(it, survivor, 'kept')
-  })
+test.each([4, 5])('of %i servers, three lose their disks and start first, and found no set', size => {
+  const it = new Trio('quorum-writes receipt', size)
+  const [a, , , survivor] = it.servers
+  it.demand(a, 'SET kept 1')
+  it.world.run(1500)
+  for (const server of it.servers) server.kill()
+  it.restartEmpty(...it.servers.slice(0, 3))
+  expect(it.ask(a, 'SET new 1')).toEqual(REFUSED)
+  for (const server of it.servers.slice(3)) server.boot()
+  it.world.run(3000)
+  expect(everywhere(it, 'SET new 1')).toEqual(it.servers.map(() => REFUSED))
+  expect(everywhere(it, 'GET kept')).not.toContain('$-1')
+  expect(it.ask(survivor, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
+  expectUnited(it, survivor, 'kept')
 })
 
 test.each([
@@ -86,7 +55,7 @@ test.each([
     it.world.run(apartMs)
   }
   it.world.run(3000)
-  for (const server of [a, ...it.servers.slice((size + 1) / 2, -1)])
+  for (const server of it.servers.slice((size + 1) / 2, -1))
     expect(it.ask(server, 'GET kept')).toContain(`${last.host}:6379 has the latest data`)
   expect(it.ask(last, 'GET kept')).toContain('Stops that need an operator')
   expect(it.ask(a, 'QUORUM ACCEPT-LOSS')).toMatch(
@@ -94,29 +63,6 @@ test.each([
   )
   expect(it.ask(last, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
   expectUnited(it, last, 'kept')
-})
-
-test('a caller that has missed the ratification does not make emptied servers forget their set', () => {
-  const it = new Trio('quorum-writes receipt', 5)
-  const [a, , , d, e] = it.servers
-  it.until(a, 'members_online', '5')
-  it.ask(a, 'SET kept 1')
-  const { state } = e.node.quorum.core.ctx
-  const set = { ...state.set, version: state.set.version - 1, provisionalIn: state.set.epoch }
-  for (const server of it.servers) server.kill()
-  e.disk.install('/quorum.state', JSON.stringify({ ...state, set }))
-  const wiped = it.servers.slice(0, 3)
-  for (const server of wiped) {
-    it.wipe(server)
-    server.boot()
-  }
-  for (const caller of [d, e]) {
-    caller.boot()
-    it.world.run(1000)
-    caller.kill()
-  }
-  it.world.run(15_000)
-  expect(wiped.map(server => it.ask(server, 'SET new 1'))).toEqual([REFUSED, REFUSED, REFUSED])
 })
 
 test('no loss is advised while new servers have the addresses of members that will return', () => {
@@ -151,102 +97,6 @@ test('no loss is advised while new servers have the addresses of members that wi
   }
   expectUnited(it, a, 'kept')
   expect(it.info(c, 'generation')).toBe('1')
-})
-
-/** Returns the primary's state after a sentinel's count. */
-function tell(it, sentinel, count) {
-  const [a] = it.servers
-  const client = it.connect(a)
-  client.ask(`CLIENT SETNAME sentinel-${sentinel}-cmd`)
-  client.ask('CLIENT SETINFO LIB-NAME holdfast-sentinel')
-  client.write(`PUBLISH __sentinel__:hello "known-servers ${count}"\r\n`)
-  it.world.run(2000)
-  return it.info(a, 'state')
-}
-
-test('each sentinel can lower only its own count of servers', () => {
-  const it = new Trio()
-  const [a, ...replicas] = it.servers
-  for (const server of it.servers) {
-    server.kill()
-    it.wipe(server)
-  }
-  a.boot()
-  it.world.run(100)
-  tell(it, 'one', 4)
-  for (const server of replicas) server.boot()
-  expect([tell(it, 'two', 3), tell(it, 'one', 3)]).toEqual(['forming', 'leader'])
-})
-
-test('a count that has expired still asks for a majority', () => {
-  const it = new Trio()
-  const [a] = it.servers
-  for (const server of it.servers) {
-    server.kill()
-    it.wipe(server)
-    server.boot()
-  }
-  it.world.run(100)
-  tell(it, 'one', '6 up')
-  const cutOff = it.add()
-  it.until(a, 'absent_servers', '2')
-  it.isolate(cutOff)
-  it.world.run(30_000)
-  expect(it.info(a, 'absent_servers')).toBe('1')
-  it.add()
-  it.until(a, 'state', 'leader')
-})
-
-test('the count of servers with a sync set outlasts its sentinel', () => {
-  const { it, a, sentinel } = afterLoss(4, true)
-  sentinel.kill()
-  it.world.run(40_000)
-  expect(it.info(a, 'absent_servers')).toBe('1')
-})
-
-test('an operator can go on without the servers that a sentinel knows', () => {
-  const { it, a } = afterLoss(5, true)
-  expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])
-  it.until(a, 'members_online', '3')
-})
-
-test('of three servers, two that are empty do not go on beside the one with the data', () => {
-  const it = new Trio()
-  const [a, b, c] = it.servers
-  new SentinelMachine(it.world, '10.0.2.1', `sentinel monitor m ${a.host} 6379 1\n`).boot()
-  it.ask(a, 'SET kept 1')
-  it.world.run(1500)
-  for (const server of it.servers) server.kill()
-  for (const server of [a, b]) {
-    it.wipe(server)
-    server.boot()
-  }
-  it.world.run(3000)
-  expect([it.ask(a, 'QUORUM ACCEPT-LOSS'), it.ask(a, 'SET new 1')]).toEqual(['+OK', '+OK'])
-  c.boot()
-  it.world.run(3000)
-  expect(it.ask(a, 'SET more 1')).toMatch(/second sync set/)
-  expect(it.ask(c, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
-  expectUnited(it, c, 'kept')
-})
-
-describe.each([5, 7])('of %i servers, a second set that has confirmed writes', size => {
-  test.each(['kept', 'new'])('stops, also after restarts, until the data with %s is chosen', key => {
-    const { it, a, survivor, comeBack } = afterLoss(size)
-    expect(it.ask(a, 'SET new 1')).toBe('+OK')
-    comeBack()
-    if (size === 7) it.ask(survivor, 'REPLICAOF NO ONE')
-    for (const server of it.servers.slice(0, 3)) {
-      server.kill()
-      server.boot()
-    }
-    it.world.run(15_000)
-    expect(it.ask(a, 'SET more 1')).toMatch(/^-NOREPLICAS .*second sync set.*QUORUM ACCEPT-LOSS/)
-    expect(it.ask(it.servers[1], 'GET kept')).toEqual(REFUSED)
-    const chosen = key === 'kept' ? survivor : a
-    expect(it.ask(chosen, 'QUORUM ACCEPT-LOSS')).toBe('+OK')
-    expectUnited(it, chosen, key)
-  })
 })
 
 test('a member of another deployment that calls one of our addresses stops nothing', () => {

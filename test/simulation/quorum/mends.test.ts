@@ -40,27 +40,6 @@ test('a primary that syncs each write stays during a rewrite on slow disks', () 
   ).toEqual([])
 })
 
-test.each([
-  ['and without one that is gone behind a partition', false, 3000],
-  ['the count of a sentinel that has lost its disk does not hold up a founding', true, 30_000],
-])('%s', (_, isSentinelGone, ms) => {
-  const it = new Trio(`${MODE}\nquorum-min-servers 5`, 4)
-  const [a, , , d] = it.servers
-  const sentinel = it.watch()
-  // The sentinel asks a new primary more often, and its next regular INFO must not come by chance.
-  it.world.run(60_000)
-  const { primary } = sentinel.state.masters.get('m')
-  const { infoRefresh } = primary
-  it.world.runUntil(() => primary.infoRefresh > infoRefresh)
-  if (isSentinelGone) sentinel.kill()
-  it.reset(d)
-  d.losePower()
-  it.demand(a, 'CONFIG SET quorum-min-servers 3')
-  expect(it.info(a, 'absent_servers')).toBe('1')
-  it.world.run(ms)
-  expect(it.info(a, 'state')).toBe('leader')
-})
-
 test('a leader whose lease has just ended accepts no change of the mode', () => {
   const it = new Trio()
   const [a] = it.servers

@@ -18,8 +18,6 @@ export interface QuorumPlan extends DocumentPlan, DiskPlan, ProxyPlan {
 
 const FAULTS_END_MS = 1500
 const DURATIONS_MS = [5, 50, 200, 500, 900]
-/** Three empty servers may form a set of their own, and cannot know that there was another. */
-const EMPTY_SERVERS_MAX = 2
 
 const WITH_AOF = [
   ['appendonly yes', 'appendfsync everysec', 'save ""'],
@@ -43,10 +41,11 @@ const OPTIONS = [
   'shutdown-on-sigterm failover',
 ]
 
-/** Those that move the primary are drawn more often. */
+/** `holdfast members` adds and removes the servers. The faults that move the primary are drawn more often. */
 const KINDS = [
   ...Object.keys(FAULTS),
   ...Object.keys(QUORUM_FAULTS),
+  ...['add', 'remove'],
   ...['kill', 'power loss', 'pause', 'partition', 'partition', 'election', 'election', 'usurper'],
 ] as QuorumFaultKind[]
 
@@ -90,10 +89,8 @@ function prioritiesOf(servers: number, random: SeededRandom): number[] {
 function faultsOf(random: SeededRandom): Fault<QuorumFaultKind>[] {
   const kinds = Array.from({ length: random.between(3, 6) }, () => random.pick(KINDS))
   const faults: Fault<QuorumFaultKind>[] = []
-  let emptyServers = 0
   for (let atMs = random.between(20, 100); atMs < FAULTS_END_MS;) {
-    let kind = random.pick(kinds)
-    if ((kind === 'empty disk' || kind === 'scale up') && ++emptyServers > EMPTY_SERVERS_MAX) kind = 'kill'
+    const kind = random.pick(kinds)
     faults.push({ atMs, kind, ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })
     atMs += random.between(0, random.pick([10, 100, 600, 1000]))
   }

@@ -1,6 +1,6 @@
 /*
  * A run with quorum writes: clients on all sides keep a history, which is judged when the appliance has
- * healed.
+ * healed. membership/members-run.ts adds the operator.
  */
 
 import type { Action } from '../../../sentinel/core/events.ts'
@@ -8,7 +8,7 @@ import { parseInfo } from '../../../shared/health/fields.ts'
 import { byLatestData } from '../../../shared/replication/sync-set-summary.ts'
 import type { Done } from '../attempts.ts'
 import { count } from '../checkers/excuses.ts'
-import { difference, illness } from '../checkers/health.ts'
+import { difference } from '../checkers/health.ts'
 import { type AcceptedLoss, checkLists, costOf } from '../checkers/lists.ts'
 import { Losses } from '../checkers/losses.ts'
 import { bySentinels, VerdictChecker } from '../checkers/verdict.ts'
@@ -22,7 +22,6 @@ import { Workload } from '../documents/workload.ts'
 import { Proxies } from '../proxy/proxies.ts'
 import { ApplianceRun } from '../scenarios/appliance-run.ts'
 import { checkCalm } from '../scenarios/long-commands.ts'
-import { intervene } from '../scenarios/operator.ts'
 import type { Hooks } from '../scenarios/run.ts'
 import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
@@ -32,7 +31,7 @@ import { Deployment } from './deployment.ts'
 import { ambushFounding, beginFault, type QuorumFaultKind } from './faults.ts'
 import { elementsOf, type Habits, History, LISTS, ListClient } from './list-client.ts'
 import type { QuorumPlan } from './plan.ts'
-import { infoAt, setIllness } from './status.ts'
+import { infoAt } from './status.ts'
 
 const STEP_MS = 25
 /** How long the operator watches a set that takes no write before each QUORUM ACCEPT-LOSS. */
@@ -49,7 +48,7 @@ const CLIENTS: Record<string, Habits> = {
 /** In every second run. */
 const OPTED_OUT: Habits = { finds: 'sticky', appends: 1, pauseMs: 150, optsOut: true }
 
-export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRun<Plan> {
+export abstract class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRun<Plan> {
   protected override stepMs = STEP_MS
   protected readonly deployment: Deployment
   protected readonly damage: Damage
@@ -62,8 +61,6 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
   private readonly proxies: Proxies | undefined
   /** When the faults have ended, or the operator has last considered a loss. */
   protected actedAt = 0
-  /** The ID of the first set that has had a leader. */
-  private servingSet: string | null = null
 
   constructor(plan: Plan, hooks: Hooks) {
     const deployment = new Deployment(plan.seed, plan.setup, plan.quorum)
@@ -177,10 +174,6 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     this.damage.started(server)
   }
 
-  protected override attend(waitedMs: number): void {
-    if (waitedMs > PATIENCE_MS && waitedMs % PATIENCE_MS === 0) intervene(this.deployment, this.tally)
-  }
-
   protected look(): void {
     const { deployment, history, world } = this
     this.verdicts.check(world.time.now)
@@ -203,22 +196,16 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
   }
 
   /** This holds before the promise does, by which the clients' history is judged. */
-  protected checkSets(): void {
-    for (const { host, isReady, node } of this.everyServer) {
-      if (!isReady || node.quorum.state !== 'leader' || this.losses.isAccepted) continue
-      const { id } = node.quorum.set!
-      this.servingSet ??= id
-      demand(id === this.servingSet, 'writers', () => `${host} leads a second sync set`)
-    }
-  }
+  protected abstract checkSets(): void
 
-  protected async start(): Promise<ListClient[]> {
+  /** Starts and founds the deployment, and returns its clients. */
+  protected abstract start(): Promise<ListClient[]>
+
+  /** Waits for a whole deployment, and begins a late change of its mode. */
+  protected async startClients(): Promise<ListClient[]> {
     const { deployment, history } = this
     const { random } = deployment.world
     const { ambush, late, mode } = this.plan.quorum
-    for (const [i, server] of deployment.servers.entries())
-      deployment.bootIn(server, i && random.between(0, 20))
-    for (const sentinel of deployment.sentinels) deployment.bootIn(sentinel, random.between(25, 50))
     await this.until(() => this.illness())
     if (late && mode !== 'no') deployment.switchTo(mode)
     const habits = Object.entries(random.chance(0.5) ? { ...CLIENTS, e: OPTED_OUT } : CLIENTS)
@@ -249,11 +236,7 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
   }
 
   /** The operator takes the steps that are due. Returns what is still wrong after the faults' `end`. */
-  protected repair(end: number): string | null {
-    const wrong = this.illness() ?? this.silenceSince(end)
-    if (wrong !== null && this.isOutOfPatience(this.history.latest?.completedAt)) this.considerLoss()
-    return wrong
-  }
+  protected abstract repair(end: number): string | null
 
   protected isOutOfPatience(servedAt = 0): boolean {
     const { now } = this.world.time
@@ -266,31 +249,20 @@ export class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends ApplianceRu
     this.damage.accepted()
   }
 
-  protected considerLoss(): void {
-    const survivor = this.survivor()
-    if (survivor === undefined) return
-    count(this.tally, 'QUORUM ACCEPT-LOSS')
-    this.accept()
-    this.deployment.command(survivor, 'QUORUM ACCEPT-LOSS')
-  }
-
-  /** The server to go on with, if the faults have left no majority. */
-  private survivor(): Machine | undefined {
-    const { damage, deployment } = this
-    if (damage.hasVanished())
-      return deployment.primaries.find(({ node }) => node.quorum.founding.census.absent > 0)
-    if (!damage.hasNoMajority()) return undefined
+  /** For when the faults have left no majority. */
+  protected acceptLoss(): void {
+    const { deployment } = this
     const infos = deployment.servers.map(server => ({
       server,
       address: server.host,
       info: parseInfo(infoAt(server, 'replication', 'quorum')),
     }))
-    return byLatestData(infos)[0]!.server
+    count(this.tally, 'QUORUM ACCEPT-LOSS')
+    this.accept()
+    deployment.command(byLatestData(infos)[0]!.server, 'QUORUM ACCEPT-LOSS')
   }
 
-  protected illness(): string | null {
-    return illness(this.deployment) ?? setIllness(this.deployment)
-  }
+  protected abstract illness(): string | null
 
   protected silenceSince(moment: number): string | null {
     return (this.history.latest?.invokedAt ?? -1) >= moment ? null : 'no write is acknowledged'

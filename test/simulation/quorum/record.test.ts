@@ -20,8 +20,9 @@ describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
       [a, "EVAL redis.call('SET','k',1) 0"],
     ])
       expect(it.ask(server, line)).toMatch(/^-MASTERDOWN .*holdfast members found/)
-    it.demand(a, it.founding(), 'SET k v')
+    it.demand(a, it.founding())
     it.world.run(500)
+    it.demand(a, 'SET k v', 'WAIT 2 0')
     expect(it.ask(a, 'INFO replication')).toContain('deployment_state:confirmed')
     expect(it.ask(b, 'GET k')).toContain('v')
     expect(it.ask(a, it.founding(it.servers, 2))).toMatch(/founded already/)
@@ -44,14 +45,15 @@ describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
     expect(c.node.deployment.record.members).toEqual(it.servers.map(each => entryOf(each)))
     if (mode !== 'no') expect(b.node.quorum.set.members.map(({ id }) => id)).toContain(a.node.quorum.memberId)
   })
+})
 
   test('a running deployment is adopted, and keeps its ID through a restart', () => {
-    const it = new Trio(`quorum-writes ${mode}`)
+    const it = new Trio('')
     const [a, b] = it.servers
     for (const server of it.servers) it.demand(server, 'CONFIG SET deployment-id one')
     it.demand(a, 'SET k v')
     it.world.run(500)
-    it.demand(a, Recorded.prototype.founding.call(it))
+    it.demand(a, it.founding())
     it.world.run(500)
     it.restart(b)
     expect(it.ask(b, 'INFO replication')).toContain('deployment_id:one')
@@ -59,7 +61,6 @@ describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
     it.demand(b, 'CONFIG SET deployment-id one')
     expect(a.node.deployment.state).toBe('confirmed')
   })
-})
 
 test('further replicas do not vote, so their end stops nothing', () => {
   const it = Recorded.founded('receipt', 6)

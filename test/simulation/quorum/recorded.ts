@@ -5,6 +5,7 @@ import { Trio } from './trio.ts'
 export class Recorded extends Trio {
   constructor(mode = 'receipt', count = 3) {
     super(`deployment-id ${ID}\nquorum-writes ${mode}`, count)
+    this.world.run(1250)
   }
 
   static founded(mode = 'receipt', count = 3, voters = 3): Recorded {

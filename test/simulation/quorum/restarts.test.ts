@@ -375,10 +375,10 @@ test('members whose state files are all damaged found no set, and keep their dat
     for (const server of it.servers) server.kill()
     for (const server of it.servers) server.boot()
     it.world.run(25_000)
-    expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*its state file was damaged/)
+    expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*(its state file was damaged|most voters have lost their disks)/)
   }
   it.promote(b)
-  b.disk.root.names.delete('quorum.state.damaged')
+  it.demand(b, 'QUORUM ACCEPT-LOSS')
   it.until(b, 'state', 'leader')
   it.settle(b)
   const client = it.connect(c)

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Machine } from '../world/machine.ts'
 import { longKey } from '../world/work.ts'
+import { entryOf } from './record.ts'
 import { Trio } from './trio.ts'
 
 const WRITE = 'SET k new'
@@ -147,9 +148,10 @@ test('a majority agrees to each change of the set', () => {
   const it = new Trio(MODE, 5)
   const [a, b, c] = it.servers
   it.isolate(a, b)
+  // The old leader still has its lease, and takes a record without the other side.
+  it.connect(a).send(it.changing(a, [entryOf(a), entryOf(b)]))
   it.elect(c)
-  // By then each side takes the other for gone.
-  it.world.run(12_000)
+  it.world.run(3000)
   expectKept(it, it.ask(a, WRITE), c)
 })
 

@@ -87,6 +87,7 @@ describe('the mode', () => {
   test('is switched on and off while the primary serves, and outlasts restarts without CONFIG REWRITE', () => {
     const it = new Trio('')
     const [a, b, c] = it.servers
+    it.record()
     const client = it.connect(a)
     expect(client.ask('CLIENT QUORUM ON')).toMatch(/^-ERR quorum writes are off/)
     expect([client.ask('CONFIG SET quorum-writes fsync'), client.ask('INCR n')]).toEqual(['+OK', ':1'])
@@ -110,6 +111,7 @@ describe('the mode', () => {
   test('is changed by restarting the servers one by one with another configuration', () => {
     const it = new Trio('')
     const [a, b, c] = it.servers
+    it.record()
     const restart = (server, primary) => {
       server.signal('SIGTERM')
       it.world.runUntil(() => !server.isRunning)
@@ -129,31 +131,13 @@ describe('the mode', () => {
     expect(it.ask(b, 'INCR n')).toBe(':4')
   })
 
-  test('stops no write during such a change while a replica in sync does not join', () => {
-    const it = new Trio('replica-announced no', 1)
-    const [a] = it.servers
-    const [b, c] = [1, 2].map(() => it.add('replica-announced yes\nquorum-writes receipt\n'))
-    it.world.run(1000)
-    it.ask(a, `FAILOVER TO ${b.host} 6379`)
-    it.world.run(100)
-    it.ask(c, `REPLICAOF ${b.host} 6379`)
-    it.until(b, 'trouble', 'the replicas have not joined the sync set yet')
-    it.world.run(5000)
-    expect([it.ask(b, 'INCR n'), it.info(b, 'state')]).toEqual([':1', 'pending'])
-    const foreign = it.connect(b)
-    foreign.ask('REPLCONF listening-port 7000')
-    expect(foreign.ask('PSYNC ? -1')).toMatch(/^-NOMASTERLINK/)
-    it.ask(a, 'CONFIG SET replica-announced yes')
-    it.until(b, 'state', 'leader')
-    expect(it.ask(b, 'INCR n')).toBe(':2')
-    it.isolate(b)
-    expect(it.ask(b, 'INCR n')).toBe(null)
-  })
-
   test('stops no read during such a change while the former primary cannot be reached', () => {
     const it = new Trio('', 1)
     const [a] = it.servers
-    const [b, c] = [1, 2].map(() => it.add('quorum-writes receipt\n'))
+    const [b, c] = [1, 2].map(() => it.add())
+    it.world.run(500)
+    it.record()
+    for (const server of [b, c]) it.demand(server, 'CONFIG SET quorum-writes receipt')
     it.ask(a, 'CONFIG SET replica-announce-port 1')
     it.world.run(1000)
     it.ask(a, `FAILOVER TO ${b.host} 6379`)
@@ -168,7 +152,7 @@ describe('the mode', () => {
     it.until(b, 'members_online', '3')
   })
 
-  test('is refused with too few servers, and beside replicas and sentinels that do not know it', () => {
+  test('is refused without a record, and beside replicas and sentinels that do not know it', () => {
     const it = new Trio('', 2)
     const [a] = it.servers
     const switchOn = () => it.ask(a, 'CONFIG SET quorum-writes receipt')
@@ -177,9 +161,10 @@ describe('the mode', () => {
       client.ask('REPLCONF listening-port 7000')
       return [client, client.ask('PSYNC ? -1')] as const
     }
-    expect(switchOn()).toContain('2 of 3 servers (quorum-min-servers) are in sync')
+    expect(switchOn()).toContain('"holdfast members found"')
     it.add()
     it.world.run(500)
+    it.record()
     const sentinel = it.connect(a)
     sentinel.ask('CLIENT SETNAME sentinel-0123abcd-cmd')
     expect(switchOn()).toMatch(/the sentinel at \S+ is Redis, Valkey or an earlier Holdfast$/)
@@ -273,18 +258,21 @@ describe('promotion', () => {
 })
 
 describe('the sync set', () => {
-  test('grows, shrinks no further than quorum-min-servers, and leaves out unannounced replicas', () => {
+  test('grows and shrinks only with its record, and leaves out unannounced replicas', () => {
     const it = new Trio()
-    const [a, b] = it.servers
+    const [a, b, c] = it.servers
     const more = [it.add(), it.add()]
     const hidden = it.add('replica-announced no\n')
+    it.world.run(3000)
+    expect(it.info(a, 'members')).toBe('3')
+    it.list([a, b, c, ...more])
     it.until(a, 'members', '5')
     expect(it.info(hidden, 'state')).toBe('pending')
     for (const server of more) server.kill()
-    it.until(a, 'members', '3')
-    b.kill()
     it.world.run(15_000)
-    expect([it.info(a, 'members'), it.ask(a, 'SET a 1')]).toEqual(['3', '+OK'])
+    expect([it.info(a, 'members'), it.ask(a, 'SET a 1')]).toEqual(['5', '+OK'])
+    it.list([a, b, c])
+    it.until(a, 'members', '3')
   })
 
   test('a member follows no other primary until it has left', () => {
@@ -312,6 +300,8 @@ describe('the sync set', () => {
       const set = summarizeSyncSet([{ address: servers[0].where, info }])
       return [...ofQuorumWrites({ servers }, set)].map(({ message }) => message)
     }
+    // An empty server would follow the leader that calls it.
+    it.demand(a, 'SET k v', 'WAIT 2 0')
     it.ask(c, 'QUORUM LEAVE')
     it.ask(c, 'REPLICAOF NO ONE')
     // Within its last lease, and after it.
@@ -321,7 +311,7 @@ describe('the sync set', () => {
     }
     it.ask(c, 'CONFIG SET quorum-writes receipt')
     it.ask(c, `REPLICAOF ${a.host} 6379`)
-    it.world.run(2000)
+    it.world.run(7000)
     expect(problems()).toEqual([])
   })
 

@@ -6,7 +6,7 @@ import { Trio } from './trio.ts'
 const endOf = ({ node }: Machine) => node.server.replicationLog.end
 
 function busy(count = 3) {
-  const it = new Trio(`quorum-writes receipt\nquorum-min-servers ${count}`, count)
+  const it = new Trio('quorum-writes receipt', count)
   const [primary, ...replicas] = it.servers
   const { network, time } = it.world
   network.slowestMs = 0.1

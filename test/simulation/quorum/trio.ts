@@ -40,11 +40,15 @@ export class Trio {
     return foundingOf(voters, [], generation)
   }
 
-  /** Asks for the next version of the record, and returns the reply. */
-  change(primary: Machine, members: object[]): string | null {
+  /** The request for the next version of the record. */
+  changing(primary: Machine, members: object[]): string {
     const { record } = primary.node.deployment
-    const next = { ...record, version: record.version + 1, members }
-    return this.ask(primary, `DEPLOYMENT SET ${JSON.stringify(next)}`)
+    return `DEPLOYMENT SET ${JSON.stringify({ ...record, version: record.version + 1, members })}`
+  }
+
+  /** Returns the reply. */
+  change(primary: Machine, members: object[]): string | null {
+    return this.ask(primary, this.changing(primary, members))
   }
 
   /** Makes these servers the voters, as soon as the leader accepts that. */

@@ -1,5 +1,6 @@
 /* Real servers under real sentinels, with an init system that starts each process again when it ends. */
 import { runTask } from '../../../server/scheduler/task.ts'
+import { foundingOf, ID, lacksRecord } from '../quorum/record.ts'
 import { Caller } from '../world/caller.ts'
 import type { Host } from '../world/host.ts'
 import { Life } from '../world/life.ts'
@@ -12,6 +13,7 @@ import { Manners } from './strains.ts'
 
 export const SERVER_PORT = 6379
 const OPERATOR_TIMEOUT_MS = 10_000
+const FOUND_AGAIN_MS = 50
 
 export class Appliance {
   readonly world: World
@@ -30,7 +32,10 @@ export class Appliance {
   private readonly indexes = new Map<Machine, number>()
   private readonly operator: Life
 
-  constructor(seed: number, setup: Setup) {
+  /** With quorum writes it is founded as soon as it runs, unless the setup has an ID: then the caller does that. */
+  constructor(seed: number, given: Setup, hasQuorum = lacksRecord(given.directives.join())) {
+    const founds = hasQuorum && given.id === undefined && given.written === undefined
+    const setup = founds ? { ...given, id: ID } : given
     const world = new World(seed, setup.written)
     this.world = world
     this.setup = setup
@@ -39,6 +44,16 @@ export class Appliance {
     for (let i = 0; i < setup.servers; i++) this.addServer()
     this.sentinels = Array.from({ length: setup.sentinels }, (_, i) => {
       return new SentinelMachine(world, sentinelHost(i), this.sentinelConfig())
+    })
+    if (founds) this.foundSoon()
+  }
+
+  private foundSoon(): void {
+    const { sentinels, servers, world } = this
+    world.time.after(FOUND_AGAIN_MS, () => {
+      if (!servers.every(({ isReady }) => isReady)) return this.foundSoon()
+      const retry = ([reply]: string[]) => reply === '+OK' || this.foundSoon()
+      this.commands(servers[0], [foundingOf(servers, sentinels)], OPERATOR_TIMEOUT_MS, retry)
     })
   }
 

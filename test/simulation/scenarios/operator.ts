@@ -24,12 +24,6 @@ export function intervene(appliance: Appliance, tally: Tally): void {
     for (const server of copies.length > 0 ? copies : known)
       send('replica-priority', server, 'CONFIG SET replica-priority 100')
   }
-  // The last member of a sync set is at an address that no sentinel has heard of.
-  const member = unknown.find(({ node }) => node.quorum.governs)
-  if (member !== undefined && !known.some(({ node }) => node.quorum.governs)) {
-    for (const server of known) send('REPLICAOF', server, `REPLICAOF ${member.host} ${SERVER_PORT}`)
-    return
-  }
   // A server does not follow the primary, and most sentinels have forgotten it with their disks.
   for (const server of unknown) {
     send('REPLICAOF', server, `REPLICAOF ${strangersTo(server)[0]!.primary.host} ${SERVER_PORT}`)

@@ -12,7 +12,6 @@ import { slowDown, withDocuments } from '../documents/workload.ts'
 import { MembersRun } from '../membership/members-run.ts'
 import { type MembersPlan, membersPlanOf } from '../membership/plan.ts'
 import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
-import { QuorumRun } from '../quorum/quorum-run.ts'
 import { type RoutedPlan, routedPlanOf } from '../shard-proxy/plan.ts'
 import { RoutedRun } from '../shard-proxy/routed-run.ts'
 import { type SitesPlan, sitesPlanOf } from '../standby/plan.ts'
@@ -76,11 +75,10 @@ async function configured(plan: AnyPlan): Promise<AnyPlan> {
 function outcomeOf(plan: AnyPlan, hooks: Hooks): Promise<Outcome> {
   if ('damage' in plan) return new DamageRun(plan, hooks).outcome()
   if ('sites' in plan) return new SitesRun(plan, hooks).outcome()
-  if ('voters' in plan) return new MembersRun(plan, hooks).outcome()
   if ('routed' in plan) return new RoutedRun(plan, hooks).outcome()
   if ('shardMode' in plan) return new ShardRun(plan, hooks).outcome()
   if ('cluster' in plan) return new ClusterRun(plan, hooks).outcome()
-  return ('quorum' in plan ? new QuorumRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()
+  return ('quorum' in plan ? new MembersRun(plan, hooks) : new AsyncRun(plan, hooks)).outcome()
 }
 
 /** Whether a run of one of the plans breaks one of the rules. Ends with the first that does. */

@@ -6,8 +6,6 @@ import type { AnyPlan } from '../scenarios/run-plan.ts'
 import { QUORUM_STRAINS, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 
-/** A deployment with a record changes its size by `holdfast members`. */
-const BY_THE_TOOL = { 'scale up': 'add', 'scale down': 'remove' }
 const PERSISTENCE = /^(appendonly|appendfsync|save) /
 
 /** Each mention of a kind is one chance. */
@@ -25,7 +23,7 @@ function foreignTo(plan: AnyPlan, random: SeededRandom): string[] {
   return [...damage, ...changes, ...('quorum' in plan ? [] : ['long commands', 'slow syncs'])]
 }
 
-/** Every fifth seed stays as it is, and so does a plan that attacks the founding without a record. */
+/** Every fifth seed stays as it is, and so does a plan that attacks the founding of its sync set. */
 export function likeUp(plan: AnyPlan): AnyPlan {
   const { seed, setup, quorum } = plan
   if (seed % 5 === 0 || quorum?.ambush !== undefined) return plan
@@ -36,7 +34,6 @@ export function likeUp(plan: AnyPlan): AnyPlan {
   if (!('damage' in plan) && random.chance(0.5)) directives.push(QUICK_SCRUB)
   const kinds = [...(hasProxy ? thrice('proxy crash') : []), ...thrice('users'), ...foreignTo(plan, random)]
   const isCalm = plan.faults.every(({ kind }) => kind === 'long commands')
-  const faults = plan.faults.map(fault => ({ ...fault, kind: BY_THE_TOOL[fault.kind] ?? fault.kind }))
   return {
     backups: { ...storeOf(random), skewMs: 0, moments: 1 },
     ...(hasProxy && { proxies: 'one' }),
@@ -44,6 +41,6 @@ export function likeUp(plan: AnyPlan): AnyPlan {
     ...(quorum && { quorum: { ...quorum, late: false }, voters: plan.voters ?? setup.servers }),
     up: true,
     setup: { ...setup, directives },
-    faults: isCalm ? faults : strained(random.below(2 ** 31), faults, kinds),
+    faults: isCalm ? plan.faults : strained(random.below(2 ** 31), plan.faults, kinds),
   }
 }

@@ -288,7 +288,7 @@ test.each([
   expect(verdict.resilience.tolerated).toBe(0)
   expect(
     JSON.stringify(verdict, ['problems', 'message']).match(
-      /members found[^\\]*|accept-loss|min-servers|quorum leave/g,
+      /members found[^\\]*|accept-loss|quorum leave/g,
     ),
   ).toEqual(advice)
 })

@@ -1,6 +1,7 @@
 /* Who gets in beyond `maxclients`, on virtual time. */
 import { describe, expect, test } from 'vitest'
 import { LOBBY_PLACES, Lobby } from '../../../shared/net/lobby.ts'
+import { foundingOf } from '../../simulation/quorum/record.ts'
 import { VirtualClient } from '../../simulation/world/client.ts'
 import { NodeGroup } from './group.ts'
 
@@ -60,8 +61,10 @@ test("an application's user runs nothing by posing as a peer", () => {
 
 describe.for([USERS, ''])('with the configuration %j', config => {
   test('a sync set whose connections are cut goes on', () => {
-    const { group, admin, connect, fill } = full(`${config}\nquorum-writes receipt`)
-    for (const host of ['b', 'c']) group.replica(host)
+    const { group, admin, connect, fill } = full(`${config}\nquorum-writes receipt\ndeployment-id one`)
+    const voters = [group.a, group.replica('b'), group.replica('c')]
+    group.world.run(500)
+    expect(admin.ask(foundingOf(voters))).toBe('+OK')
     group.world.runUntil(() => admin.ask('SET k 1') === '+OK')
     fill()
     expect(admin.ask('CLIENT KILL TYPE replica')).toBe(':2')
