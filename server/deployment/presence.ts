@@ -21,7 +21,7 @@ export interface Own {
 /** A replica behind a partition stays online until `repl-timeout`. */
 const LAG_MAX_SECONDS = 3
 
-/** '' for a stranger. One of 0.4, or without the directive, is known by its confirmations or its address. */
+/** '' for a stranger. One without the directive is known by its confirmations or its address. */
 export function memberIdOf({ leader }: Quorum, { id, record }: Own, peer: ReplicaPeer): string {
   if (peer.deploymentId !== '' || record === null) return peer.deploymentId === id ? peer.memberId : ''
   if (leader !== null)

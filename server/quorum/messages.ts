@@ -65,11 +65,11 @@ const heartbeat = record({
   end: count,
   /**
    * For how long nothing has advanced towards the next commit, and the earliest offset that a member may
-   * still ask for. Earlier releases say neither.
+   * still ask for.
    */
-  stalledMs: optional(count),
-  needed: optional(count),
-  /** Where the epochs in the leader's log begin. Release 0.3 omits it. */
+  stalledMs: count,
+  needed: count,
+  /** Where the epochs in the leader's log begin. One that only tells the commit offset omits it. */
   milestones: optional(listOf(epochStart)),
 })
 export interface Heartbeat extends Infer<typeof heartbeat> {}
@@ -93,7 +93,7 @@ const receipt = record({
   waiting: flag,
   /** The host that the request came from. */
   seen: word,
-  /** See `Durability.lacksSync`. Release 0.3 omits it. */
+  /** See `Durability.lacksSync`. */
   lacksSync: optional(assumed<true>()),
 })
 export interface Receipt extends Infer<typeof receipt> {}
@@ -109,17 +109,17 @@ const report = record({
   asynchronous: flag,
   /** It still has every write that it has confirmed, so its vote counts. */
   intact: flag,
-  /** It has loaded its data, and is not intact. Release 0.3 omits it. */
+  /** It has loaded its data, and is not intact. */
   lost: optional(assumed<true>()),
-  /** It has confirmed nothing since its start. Releases up to 0.4 omit this and the next two. */
+  /** It has confirmed nothing since its start. */
   restarted: optional(assumed<true>()),
   /** See `Durability.doubt`. */
   unsure: optional(assumed<true>()),
   /** It still counts as loading, but has applied its whole log, and can vote in a moment. */
   opening: optional(assumed<true>()),
-  /** See `SelfNomination.priority`. Releases up to 0.6 omit it. */
-  priority: optional(count),
-  /** See `Durability.isRecoverable` and `MemberState.unsyncedSince`. Releases up to 0.6 omit both. */
+  /** See `SelfNomination.priority`. */
+  priority: count,
+  /** See `Durability.isRecoverable` and `MemberState.unsyncedSince`. */
   recoverable: optional(flag),
   unsyncedSince: optional(count),
   /** The last stream that it had confirmed. It is sent with `lost`, and also while it hears no leader. */
@@ -127,11 +127,11 @@ const report = record({
   dataEpoch: count,
   /**
    * The epoch that its log has reached. While an intact member catches up, this is later than `dataEpoch`,
-   * which is the saved one. Release 0.3 omits this and the next.
+   * which is the saved one.
    */
-  heldEpoch: optional(count),
+  heldEpoch: count,
   /** Where the epochs in its log begin, for a candidate that copies that log. */
-  milestones: optional(listOf(epochStart)),
+  milestones: listOf(epochStart),
   replid: id,
   offset: count,
   /** The last lease that it granted: to whom, for how much longer, and whether that server has hung up. */

@@ -160,7 +160,7 @@ export class Performer {
     this.shell.replication.wiring.failovers.heartbeat()
     commit.advance(beat.commit)
     this.shell.replication.wiring.catchUp.hear(beat.end)
-    this.shell.retention.keepFrom(beat.needed ?? beat.commit)
-    commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs ?? commit.stalledMs)
+    this.shell.retention.keepFrom(beat.needed)
+    commit.stalledMs = Math.min(commit.stalledMs, beat.stalledMs)
   }
 }

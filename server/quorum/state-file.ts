@@ -3,10 +3,10 @@
  *
  * An election waits for several saves in a row, so a save appends a line and takes one sync, where replacing
  * the file takes two. The last complete line counts. The file is replaced by one line at the first save of a
- * process, after a failure, when it has grown, and at an orderly shutdown; 0.3 can read only that form.
+ * process, after a failure, when it has grown, and at an orderly shutdown.
  *
  * A line begins with `{"format":"<CRC32 of the rest> <number of the save>[ sealed]",`. JSON lets the second
- * `format` override that, so an earlier release or an operator's tool drops it instead of leaving it stale.
+ * `format` override that, so an operator's tool drops it instead of leaving it stale.
  * This file and the checksum file vouch for each other: that one has the number of the last
  * save, and `sealed` says that there is a checksum file.
  */

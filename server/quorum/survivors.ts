@@ -26,8 +26,7 @@ export class Survivors {
 
   note(address: Address, report: Report): void {
     this.forgetOld()
-    const dataEpoch = report.heldEpoch ?? report.dataEpoch
-    this.byId.set(report.id, { address, report: { ...report, dataEpoch }, at: this.now() })
+    this.byId.set(report.id, { address, report: { ...report, dataEpoch: report.heldEpoch }, at: this.now() })
   }
 
   reportOf(id: string): Report | undefined {

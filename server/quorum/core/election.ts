@@ -349,7 +349,7 @@ export class Election {
     const source = candidate.donor ?? own
     if (source === null || moreAdvanced(source, best) !== source) {
       candidate.donor = best
-      this.follower.noteEpochs(best.report.milestones ?? [])
+      this.follower.noteEpochs(best.report.milestones)
       this.obstacle = `copying the data of ${nameOf(best.link!.address)}`
       ctx.log('notice', `${this.obstacle}, which has more than this server.`)
       ctx.emit({ type: 'follow', address: best.link!.address })
@@ -385,7 +385,7 @@ export class Election {
 /** An intact member reports its saved data epoch, which may be behind its log. A recovery goes by the log. */
 function byHeldEpoch(answer: Answer): Answer {
   const { report } = answer
-  return { ...answer, report: { ...report, dataEpoch: report.heldEpoch ?? report.dataEpoch } }
+  return { ...answer, report: { ...report, dataEpoch: report.heldEpoch } }
 }
 
 /** The one with the later data; `a` if they are equal. */
