@@ -43,18 +43,29 @@ interface Server {
   readonly pauses: Pauses
 }
 
+const NOT_SET_UP = 'this server is not set up yet'
+const NO_MANDATE: Mandate = { isElected: () => false, isConfirmed: () => false, doubt: () => NOT_SET_UP }
+const NOT_ADMITTED = (): string => NOT_SET_UP
+
+/** It allows nothing until both `mandate` and `exclusion` are set, so that a forgotten owner cannot let a server act. */
 export class Authority {
   /** Called with the new state when `review` finds that it has changed. */
   readonly onChange: ((state: AuthorityState) => void)[] = []
   /** Set by `Quorum`. */
-  mandate: Mandate = { isElected: () => true, isConfirmed: () => true, doubt: () => '' }
+  mandate: Mandate = NO_MANDATE
   /** Set by `Deployment`: why the deployment or the site forbids this server to serve data, or null. */
-  exclusion: () => string | null = () => null
+  exclusion: () => string | null = NOT_ADMITTED
   private reviewed: AuthorityState | null = null
   private readonly server: Server
 
   constructor(server: Server) {
     this.server = server
+  }
+
+  /** For a server that holds only a private copy of some keys, and has neither a sync set nor a deployment. */
+  standAlone(): void {
+    this.mandate = { isElected: () => true, isConfirmed: () => true, doubt: () => '' }
+    this.exclusion = () => null
   }
 
   get state(): AuthorityState {
@@ -94,7 +105,7 @@ export class Authority {
   may(act: Act): boolean {
     const { damage, keyspace, loading, pauses } = this.server
     const { isReplica } = keyspace.state
-    if (loading) return false
+    if (loading || this.mandate === NO_MANDATE || this.exclusion === NOT_ADMITTED) return false
     if (act === 'archive') return isReplica || this.fence === null
     if (isReplica || pauses.frozen) return false
     if ((act === 'write' || act === 'mark') && this.state !== 'primary') return false

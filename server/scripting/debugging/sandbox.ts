@@ -30,6 +30,7 @@ function privateEngine(real: Engine): Engine {
   const { store, settings } = createServerConfig()
   store.put('databases', [String(real.server.keyspace.databases.length)])
   const server = new Server({ ...real.server.parts, store, settings, links: NO_LINKS })
+  server.authority.standAlone()
   const gates = new Gates(server, {
     primary: () => '',
     linkUp: () => true,
