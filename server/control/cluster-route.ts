@@ -1,4 +1,5 @@
 /** GET /api/v1/cluster and its events: what this node knows from the bus. The topology page shows it. */
+import { publishedName } from '../quorum/status.ts'
 import type { FastifyInstance } from 'fastify'
 import { flag, integer, list, orNull, shape, text, time } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
@@ -70,7 +71,7 @@ function clusterView(cluster: Cluster, { context, server }: Subject) {
     serving: topology.isUp,
     current_epoch: String(state.currentEpoch),
     quorum_writes: server.settings.quorumWrites,
-    quorum_state: quorum.state,
+    quorum_state: publishedName(quorum.state),
     shards: [...owners, ...(byHeir.get(undefined) ?? [])].map(primary => ({
       slots: (ranges.get(primary) ?? []).map(({ first, last }) => [first, last]),
       primary: describe(primary),

@@ -15,7 +15,7 @@ import { errors } from '../../shared/resp/errors.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Deployment } from '../deployment/deployment.ts'
 import type { Gates } from '../engine/admission/gates.ts'
-import { confirmsWrites } from '../quorum/status.ts'
+import { confirmsWrites, publishedName } from '../quorum/status.ts'
 import { conditionOf, troubleOf } from '../quorum/trouble.ts'
 import type { Pairing } from '../site/pairing.ts'
 import type { Verifier } from '../verify/verifier.ts'
@@ -239,7 +239,7 @@ export class Health {
       }
       if (trouble !== null) yield { code: 'sync-set-trouble', detail: trouble }
     } else if (trouble !== null || !status.intact) {
-      const detail = `quorum state ${state}: ${trouble ?? 'it has not caught up with the leader'}`
+      const detail = `quorum state ${publishedName(state)}: ${trouble ?? 'it has not caught up with the leader'}`
       yield { code: conditionOf(status), detail, refusal }
     }
   }

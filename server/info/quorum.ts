@@ -1,7 +1,7 @@
 /** INFO quorum, and its metrics. With quorum writes off it has only the mode. */
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
 import type { Quorum } from '../quorum/quorum.ts'
-import { confirmsWrites, type QuorumStatus } from '../quorum/status.ts'
+import { confirmsWrites, publishedName, type QuorumStatus } from '../quorum/status.ts'
 import { governs, majority, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
@@ -29,11 +29,11 @@ export const QUORUM: readonly InfoField<Subject>[] = [
   field('quorum_mode', s => modeOf(s.context.node.quorum)),
   field(
     'quorum_state',
-    ofQuorum(({ state }) => state),
+    ofQuorum(({ state }) => publishedName(state)),
   ),
   information('holdfast_quorum_info', 'The mode of quorum writes, and the state of this server.', s => {
     const { quorum } = s.context.node
-    return { mode: modeOf(quorum), state: quorum.state }
+    return { mode: modeOf(quorum), state: publishedName(quorum.state) }
   }),
   field(
     'quorum_trouble',

@@ -52,7 +52,7 @@ export class Bootstrap {
     }
     this.unanswered = others.length + 1
     for (const member of others) {
-      founder.links.to(member).ask({ kind: 'probe', from, set: null }, text => {
+      founder.links.to(member).ask({ kind: 'pre-vote', from, set: null }, text => {
         const report = readReport(text ?? '')
         if (report?.set && report.set.generation > (last?.generation ?? 0)) last = report.set
         areFree &&= report !== null && !governs(report.set)

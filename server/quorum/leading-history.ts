@@ -34,7 +34,7 @@ export function* askLeader({ core: { ctx }, links }: Quorum, turns: Turns): Task
     for (const member of others) {
       links
         .to(member)
-        .ask({ kind: 'probe', from: ctx.self, set }, text => reports.push(readReport(text ?? '')))
+        .ask({ kind: 'pre-vote', from: ctx.self, set }, text => reports.push(readReport(text ?? '')))
     }
     const isOver = (): boolean => told() !== undefined || reports.length === others.length
     yield* turns.until(isOver, turns.nowMs() + set.leaseMs * ANSWER_LEASES)

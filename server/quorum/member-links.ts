@@ -3,7 +3,7 @@
 import { LinkPool, PeerLink } from '../peers/links.ts'
 import type { Wiring } from '../replication/wiring.ts'
 import type { Event } from './core/events.ts'
-import { messageMax, type Request } from './messages.ts'
+import { messageMax, type Request, requestText } from './messages.ts'
 
 /** Most requests wait for an idle link, but each change of the set goes at once: one per slot, at worst. */
 const REQUESTS_MAX = 65_536
@@ -13,8 +13,7 @@ class MemberLink extends PeerLink {
 
   /** `answered` gets the JSON of the answer, or null if there will be none. */
   ask(message: Request, answered: (text: string | null) => void): void {
-    const deployment = this.deploymentId() || undefined
-    this.send(['REPLCONF', 'QUORUM', JSON.stringify({ ...message, deployment })], reply =>
+    this.send(['REPLCONF', 'QUORUM', requestText(message, this.deploymentId())], reply =>
       answered(typeof reply === 'string' ? reply : null),
     )
   }

@@ -1,6 +1,8 @@
 /**
  * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
  * REPLCONF is a command that the user of a replica may already run.
+ *
+ * The requests have Raft's names. Three have others on the wire, which only `readRequest` and `requestText` know.
  */
 
 import {
@@ -33,11 +35,11 @@ const envelope = record({
 
 /**
  * Asks for a report, without a vote. The receiver may still learn a later set from it. With `join`, a leader
- * also begins to send heartbeats to the sender. On the wire PreVote is `probe`, and RequestVote `fence`.
+ * also begins to send heartbeats to the sender.
  */
 const preVote = record({
   ...envelope.fields,
-  kind: oneOf(['probe', 'join']),
+  kind: oneOf(['pre-vote', 'join']),
   set: orNull(syncSet),
 })
 export interface PreVote extends Infer<typeof preVote> {}
@@ -45,7 +47,7 @@ export interface PreVote extends Infer<typeof preVote> {}
 /** Asks for the promise to take no stream and grant no lease of an earlier epoch. */
 const requestVote = record({
   ...envelope.fields,
-  kind: oneOf(['fence']),
+  kind: oneOf(['request-vote']),
   set: syncSet,
   epoch: count,
   /** The candidate needs the votes of all members, for core/recovery.ts. */
@@ -75,9 +77,9 @@ const heartbeat = record({
 export interface Heartbeat extends Infer<typeof heartbeat> {}
 
 /** From a leader that has resigned: the receiver should stand for election. */
-const takeOver = record({ ...envelope.fields, kind: oneOf(['take-over']), set: syncSet })
+const timeoutNow = record({ ...envelope.fields, kind: oneOf(['timeout-now']), set: syncSet })
 
-const request = anyOf(heartbeat, preVote, requestVote, takeOver)
+const request = anyOf(heartbeat, preVote, requestVote, timeoutNow)
 export type Request = Infer<typeof request>
 
 /** The answer to a heartbeat. */
@@ -155,8 +157,25 @@ export function messageMax({ inCluster }: { readonly inCluster: boolean }): numb
   return (inCluster ? 1024 : 16) * 1024
 }
 
+const ON_THE_WIRE: Record<Request['kind'], string> = {
+  heartbeat: 'heartbeat',
+  join: 'join',
+  'pre-vote': 'probe',
+  'request-vote': 'fence',
+  'timeout-now': 'take-over',
+}
+const KINDS = new Map(Object.entries(ON_THE_WIRE).map(([kind, name]) => [name, kind]))
+const named = record({ kind: anyString })
+
+/** @param deployment the sender's `deployment-id`, or '' */
+export function requestText(message: Request, deployment: string): string {
+  return JSON.stringify({ ...message, kind: ON_THE_WIRE[message.kind], deployment: deployment || undefined })
+}
+
 export function readRequest(text: string): Request | null {
-  return parsed(text, request)
+  const sent = parsed(text, named)
+  const message = sent && { ...sent, kind: KINDS.get(sent.kind) }
+  return request(message) ? message : null
 }
 
 export function readReceipt(text: string): Receipt | null {

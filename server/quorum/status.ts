@@ -12,6 +12,11 @@ import { governs, type Member, type SyncSet, sameAddress } from './sync-set.ts'
 
 export type { QuorumState }
 
+/** The word for a state in INFO, the metrics and the log. */
+export function publishedName(state: QuorumState): string {
+  return state === 'campaigning' ? 'candidate' : state
+}
+
 /** A member of the sync set. Only the leader knows more than the address. */
 interface MemberStatus extends Member {
   readonly state: 'leader' | 'online' | 'syncing' | 'down' | 'left' | 'unknown'

@@ -28,7 +28,7 @@ export function troubleOf(status: QuorumStatus): string | null {
     )
   }
   if (status.leading !== null) return troubleOfLeader(status)
-  if (state === 'candidate') return status.electionObstacle ?? 'another server stands for election'
+  if (state === 'campaigning') return status.electionObstacle ?? 'another server stands for election'
   return status.leader === null ? 'no leader is heard' : null
 }
 

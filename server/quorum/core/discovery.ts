@@ -71,7 +71,7 @@ export class Discovery {
     for (const { member, set } of ctx.callers.list()) {
       const link = ctx.link(member)
       if (governs(set) && ctx.isIdle(link))
-        ctx.ask(link, { kind: 'probe', from: ctx.self, set: null }, 'survey')
+        ctx.ask(link, { kind: 'pre-vote', from: ctx.self, set: null }, 'survey')
     }
   }
 

@@ -153,8 +153,8 @@ export class Election {
     const from = ctx.self
     const request: Request =
       phase.role === 'candidate'
-        ? { kind: 'fence', from, set, epoch: phase.epoch, recovers: phase.recovers || undefined }
-        : { kind: 'probe', from, set }
+        ? { kind: 'request-vote', from, set, epoch: phase.epoch, recovers: phase.recovers || undefined }
+        : { kind: 'pre-vote', from, set }
     ctx.ask(link, request, 'election', answers)
   }
 

@@ -10,10 +10,12 @@ import type { Level, MemberState } from './member-state.ts'
 import type { SiteState } from './site-state.ts'
 
 /**
- * INFO's `quorum_state`; docs/guarantees.md explains each. For the roles in an election, see leadership.ts.
+ * Whether this server serves, in one word; docs/guarantees.md explains each. It is derived from the set, the lease
+ * and the `Role` (leadership.ts), and no election goes by it. `campaigning` is a pre-candidate, a candidate, or a
+ * primary that does not lead and so is about to be one.
  */
 export type QuorumState =
-  'off' | 'pending' | 'forming' | 'outsider' | 'leader' | 'isolated' | 'candidate' | 'follower'
+  'off' | 'pending' | 'forming' | 'outsider' | 'leader' | 'isolated' | 'campaigning' | 'follower'
 
 /** What the events have told of our connection to another member. */
 export interface Link {

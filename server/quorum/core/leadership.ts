@@ -129,7 +129,7 @@ export class Leadership {
     const { ctx } = this
     this.quietUntil = ctx.now + CANDIDACY_MS
     this.becomeFollower()
-    const request = { kind: 'take-over', from: ctx.self, set: ctx.state.set! } as const
+    const request = { kind: 'timeout-now', from: ctx.self, set: ctx.state.set! } as const
     ctx.ask(ctx.link(successor), request, 'handover')
   }
 

@@ -93,7 +93,7 @@ export class Core {
     if (leader?.hasLease) return 'leader'
     if (leader?.hadLease) return 'isolated'
     if (leader !== null && state.set.epoch === 1) return 'forming'
-    return election !== null || !facts.isReplica ? 'candidate' : 'follower'
+    return election !== null || !facts.isReplica ? 'campaigning' : 'follower'
   }
 }
 
@@ -302,8 +302,8 @@ function requested(core: Core, asked: Asked, isDiskWaiting = false): void {
   const event = { type: 'answer', asked, agreed: consider(core, asked) } as const
   const { saved, state } = ctx
   const hasLed = state.set?.leader === state.id
-  const isQuestion = (request.kind === 'probe' || request.kind === 'join') && ctx.isSaving
-  const isUnsavedVote = request.kind === 'fence' && event.agreed && saved.epoch < request.epoch
+  const isQuestion = (request.kind === 'pre-vote' || request.kind === 'join') && ctx.isSaving
+  const isUnsavedVote = request.kind === 'request-vote' && event.agreed && saved.epoch < request.epoch
   if (request.kind === 'heartbeat' && saved.set === state.set && saved.epoch === state.epoch) {
     // The answer to a heartbeat promises only the set and the epoch. Those are saved, so the leader's lease
     // need not wait for any other save.
@@ -326,10 +326,10 @@ function consider(core: Core, { request }: Asked): boolean {
   learn(core, set)
   const ours = ctx.state.set
   const related = set !== null && set.origin === ours?.origin
-  if (kind === 'join' || (kind === 'probe' && (related || !governs(ours)))) ctx.callers.add(from, set)
+  if (kind === 'join' || (kind === 'pre-vote' && (related || !governs(ours)))) ctx.callers.add(from, set)
   if (kind === 'join') leadership.leader?.invite(from)
-  if (kind === 'take-over' && set?.id === ours?.id && governs(ours)) leadership.stand(true)
-  return request.kind === 'fence' && follower.vote(request)
+  if (kind === 'timeout-now' && set?.id === ours?.id && governs(ours)) leadership.stand(true)
+  return request.kind === 'request-vote' && follower.vote(request)
 }
 
 function answer(core: Core, { request, connection, seen }: Asked, agreed: boolean): void {
@@ -340,7 +340,7 @@ function answer(core: Core, { request, connection, seen }: Asked, agreed: boolea
     if (accepted) core.discovery.asynchronous = false
     return send(follower.receipt(accepted, seen))
   }
-  const hasVoted = agreed && request.kind === 'fence' && follower.hasVotedFor(request)
+  const hasVoted = agreed && request.kind === 'request-vote' && follower.hasVotedFor(request)
   send(reportOf(core, hasVoted, seen))
 }
 

@@ -231,7 +231,7 @@ class Process {
     this.after(LEASE_MS, () => end(null))
     to.askers.set(connection, answer => {
       const { epoch, set } = to.server.state
-      if (answer.accepted && request.kind === 'fence')
+      if (answer.accepted && request.kind === 'request-vote')
         demand(epoch >= request.epoch, 'a promise is saved before it is given')
       else if (answer.accepted)
         demand(set?.id === request.set.id && !replaces(request.set, set), 'a set is saved before its receipt')
