@@ -34,6 +34,7 @@ export class Leader {
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
   private isAnnounced = false
+  private awaitsDisk = false
   private readonly ctx: Context
   private readonly durability: Durability
   private readonly reconfiguration: Reconfiguration
@@ -79,8 +80,13 @@ export class Leader {
     this.term = { epoch: this.set.epoch, replid: ctx.facts.replid, from: this.recordedAt }
   }
 
-  /** Sends the first heartbeats. Until then no member knows that we lead. */
+  /**
+   * Sends the first heartbeats. Until then no member knows that we lead. If we could not save a new set, we would
+   * restart without it and take writes beside it; so then each tick tries again.
+   */
   announce(): void {
+    this.awaitsDisk = this.ctx.saved.set?.id !== this.set.id
+    if (this.awaitsDisk) return
     this.isAnnounced = true
     this.sendHeartbeats(true)
     this.tick()
@@ -111,6 +117,7 @@ export class Leader {
   // Heartbeats ----------------------------------------------------------------------------------------------
 
   tick(): void {
+    if (this.awaitsDisk) return this.announce()
     if (!this.isAnnounced) return
     this.retain()
     this.sendHeartbeats(false)

@@ -89,6 +89,11 @@ export const rules: Rule[] = [
     fails: /expected '1' to be '2'/,
   },
 
+  rowsIn(FOUNDERS)('a set that its leader cannot save serves nobody until it can', /the write/, [
+    `${CORE}/leader.ts`,
+    'this.ctx.saved.set?.id !== this.set.id',
+    'false',
+  ]),
   {
     name: 'sentinels do not wait for a new set whose founder is gone',
     off: [['sentinel/core/monitoring/info.ts', 'forgetAbandonedSets(master)', '']],
