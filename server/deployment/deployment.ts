@@ -202,7 +202,10 @@ export class Deployment implements Roster {
     // A replica may have kept a version that was undone, so there the log counts.
     const current = replication.isReplica() ? replication.linkUp() && this.logged : this.record
     const isNew = current && current !== this.kept && !isPassive(quorum.memberState.site)
-    if (isNew && !awaits) quorum.handle({ type: 'deployment', record: current })
+    // A new state file would hide the damage to the last one, and members that have lost theirs too would
+    // replace their later data by ours.
+    const lacksSet = quorum.enforced && !quorum.governs && quorum.file.obstacle() !== null
+    if (isNew && !awaits && !lacksSet) quorum.handle({ type: 'deployment', record: current })
     this.isUnsure = awaits && quorum.file.obstacle() !== null
     server.authority.review()
     const { record, state, told } = this

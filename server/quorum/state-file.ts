@@ -123,7 +123,7 @@ export class StateFile {
     if (!this.isSetAside || !this.files.existsNow(this.path + EVIDENCE)) return null
     return (
       'its state file was damaged, and it waits for its sync set. If no member knows that any more, ' +
-      `make the server with the most data the primary, and remove its ${EVIDENCE} state file`
+      'make the server with the most data the primary, and send it QUORUM ACCEPT-LOSS'
     )
   }
 

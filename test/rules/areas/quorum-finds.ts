@@ -89,6 +89,11 @@ export const rules: Rule[] = [
     fails: /expected '1' to be '2'/,
   },
 
+  rowsIn('simulation/quorum/restarts.test.ts')(
+    'members whose state files are all damaged found no set, and keep their data',
+    /its state file was dam/,
+    ['server/deployment/deployment.ts', '&& !lacksSet', ''],
+  ),
   rowsIn(FOUNDERS)('a set that its leader cannot save serves nobody until it can', /the write/, [
     `${CORE}/leader.ts`,
     'this.ctx.saved.set?.id !== this.set.id',

@@ -375,7 +375,7 @@ test('members whose state files are all damaged found no set, and keep their dat
     for (const server of it.servers) server.kill()
     for (const server of it.servers) server.boot()
     it.world.run(25_000)
-    expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*(its state file was damaged|most voters have lost their disks)/)
+    expect(it.ask(a, 'SET k v')).toMatch(/^-NOREPLICAS .*its state file was damaged/)
   }
   it.promote(b)
   it.demand(b, 'QUORUM ACCEPT-LOSS')
