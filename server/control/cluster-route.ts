@@ -1,5 +1,5 @@
 /** GET /api/v1/cluster and its events: what this node knows from the bus. The topology page shows it. */
-import { publishedName } from '../quorum/status.ts'
+
 import type { FastifyInstance } from 'fastify'
 import { flag, integer, list, orNull, shape, text, time } from '../../shared/control/answers.ts'
 import { STATE } from '../../shared/control/api.ts'
@@ -8,6 +8,7 @@ import { NodeFlag } from '../cluster/cluster-node.ts'
 import type { GossipNode } from '../cluster/core/state.ts'
 import { addressOf } from '../cluster/shown-names.ts'
 import type { Subject } from '../info/subject.ts'
+import { publishedName } from '../quorum/status.ts'
 import { type ClusterEvents, EVENT_KINDS } from './cluster-events.ts'
 
 const NODE = shape({

@@ -47,7 +47,10 @@ const NOT_SET_UP = 'this server is not set up yet'
 const NO_MANDATE: Mandate = { isElected: () => false, isConfirmed: () => false, doubt: () => NOT_SET_UP }
 const NOT_ADMITTED = (): string => NOT_SET_UP
 
-/** It allows nothing until both `mandate` and `exclusion` are set, so that a forgotten owner cannot let a server act. */
+/**
+ * It allows nothing until both `mandate` and `exclusion` are set, so that a forgotten owner cannot let a
+ * server act.
+ */
 export class Authority {
   /** Called with the new state when `review` finds that it has changed. */
   readonly onChange: ((state: AuthorityState) => void)[] = []
@@ -62,7 +65,9 @@ export class Authority {
     this.server = server
   }
 
-  /** For a server that holds only a private copy of some keys, and has neither a sync set nor a deployment. */
+  /**
+   * For a server that holds only a private copy of some keys, and has neither a sync set nor a deployment.
+   */
   standAlone(): void {
     this.mandate = { isElected: () => true, isConfirmed: () => true, doubt: () => '' }
     this.exclusion = () => null

@@ -239,7 +239,8 @@ export class Health {
       }
       if (trouble !== null) yield { code: 'sync-set-trouble', detail: trouble }
     } else if (trouble !== null || !status.intact) {
-      const detail = `quorum state ${publishedName(state)}: ${trouble ?? 'it has not caught up with the leader'}`
+      const why = trouble ?? 'it has not caught up with the leader'
+      const detail = `quorum state ${publishedName(state)}: ${why}`
       yield { code: conditionOf(status), detail, refusal }
     }
   }

@@ -1,8 +1,9 @@
 /**
- * Which rules the JSON paths in an append only file or a backup have. Release 0.3.0 logged requests that its own
- * rules had matched, and did not sign its files. Releases up to 0.7.0 load every file by those rules.
+ * Which rules the JSON paths in an append only file or a backup have. Release 0.3.0 logged requests that its
+ * own rules had matched, and did not sign its files. Releases up to 0.7.0 load every file by those rules.
  *
- * So the base of a log decides. Redis's rules hold after one that is from Redis or Valkey, or that has our mark.
+ * So the base of a log decides. Redis's rules hold after one that is from Redis or Valkey, or that has our
+ * mark.
  */
 import type { Client } from '../../shared/client/client.ts'
 import { COMMON_VERSION } from '../../shared/command/version.ts'

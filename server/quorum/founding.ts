@@ -1,6 +1,6 @@
 /**
- * What may keep a primary from founding a sync set; bootstrap.ts does the founding. It needs the record of its
- * members. And a replica or sentinel that does not know quorum writes could cause a promotion without an
+ * What may keep a primary from founding a sync set; bootstrap.ts does the founding. It needs the record of
+ * its members. And a replica or sentinel that does not know quorum writes could cause a promotion without an
  * election, so a primary founds no set while it has one, and turns such replicas away later.
  */
 

@@ -2,7 +2,8 @@
  * What members say to each other: `REPLCONF QUORUM <request>`, answered with a status line. Both are JSON.
  * REPLCONF is a command that the user of a replica may already run.
  *
- * The requests have Raft's names. Three have others on the wire, which only `readRequest` and `requestText` know.
+ * The requests have Raft's names. Three have others on the wire, which only `readRequest` and `requestText`
+ * know.
  */
 
 import {

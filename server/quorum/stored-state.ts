@@ -1,12 +1,16 @@
 /**
- * Reads the line of a state file. Releases up to 0.7 also founded sync sets without a record of the members, in
- * stages, and their files may show such a founding. A set that was complete goes on as it is.
+ * Reads the line of a state file. Releases up to 0.7 also founded sync sets without a record of the members,
+ * in stages, and their files may show such a founding. A set that was complete goes on as it is.
  */
 import { parsed } from '../../shared/replication/schema.ts'
 import { BLANK, type MemberState, memberState } from './core/member-state.ts'
 
 interface Stored {
-  readonly set?: { readonly founding?: boolean; readonly provisionalIn?: number; readonly epoch?: number } | null
+  readonly set?: {
+    readonly founding?: boolean
+    readonly provisionalIn?: number
+    readonly epoch?: number
+  } | null
   readonly rival?: unknown
 }
 

@@ -33,7 +33,6 @@ export const member = record({
 })
 export interface Member extends Infer<typeof member> {}
 
-
 export const syncSet = record({
   /** Random, and the same in all versions. */
   id,

@@ -1,11 +1,7 @@
 /** What is wrong with quorum writes, and what to do about it. */
 
 import { IF_GONE, lossOfPower } from '../replication/remedies.ts'
-import {
-  byLatestData,
-  type SyncSetSummary,
-  unrecoverable,
-} from '../replication/sync-set-summary.ts'
+import { byLatestData, type SyncSetSummary, unrecoverable } from '../replication/sync-set-summary.ts'
 import { isBlank } from './listing.ts'
 import { answerOf, infosOf, type Observation } from './observation.ts'
 import { acceptingWith } from './own-conditions.ts'

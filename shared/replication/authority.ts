@@ -19,7 +19,10 @@ interface ReportedAuthority {
 
 type Fields = Readonly<Record<string, string | undefined>>
 
-/** Our servers publish the answer in INFO replication. For Redis and Valkey it needs the section persistence too. */
+/**
+ * Our servers publish the answer in INFO replication. For Redis and Valkey it needs the section persistence
+ * too.
+ */
 export function authorityOf(info: Fields): ReportedAuthority {
   const state = STATES.find(each => each === info.authority_state)
   if (state !== undefined) return { state, reason: info.authority_reason ?? '' }

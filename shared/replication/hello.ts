@@ -29,7 +29,10 @@ export const BUSY_SHOWN_MS = 1000
 
 /** Begins what a sentinel publishes on the channel for a server. Other sentinels skip it. */
 export const FOR_SERVER = 'known-servers '
-/** Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows another. */
+/**
+ * Published there, with its down-after in ms, by a sentinel on a member of a sync set whose INFO shows
+ * another.
+ */
 export const DOWN_AFTER: string = `${FOR_SERVER}down-after `
 
 /** The library name of a sentinel's connections that knows quorum writes; others rule the mode out. */

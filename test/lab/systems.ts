@@ -25,7 +25,12 @@ const holdfast = {
 } as const
 
 export const systems = {
-  quorum: { ...holdfast, title: 'Holdfast, quorum', quorum: true, directives: ['quorum-writes receipt', 'deployment-id lab'] },
+  quorum: {
+    ...holdfast,
+    title: 'Holdfast, quorum',
+    quorum: true,
+    directives: ['quorum-writes receipt', 'deployment-id lab'],
+  },
   async: { ...holdfast, title: 'Holdfast, async', quorum: false, directives: [] },
   valkey: {
     title: 'Valkey 9.1',

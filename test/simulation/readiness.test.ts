@@ -188,7 +188,10 @@ describe('a replica that refuses reads until a leader admits it', () => {
     c.kill()
     for (const server of [b, a]) {
       server.kill()
-      server.disk.install(PROCESS.configFile, `${server.configText}\nquorum-writes receipt\nreplica-serve-stale-data no\n`)
+      server.disk.install(
+        PROCESS.configFile,
+        `${server.configText}\nquorum-writes receipt\nreplica-serve-stale-data no\n`,
+      )
       server.boot()
     }
     it.world.run(3000)

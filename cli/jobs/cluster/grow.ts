@@ -32,7 +32,13 @@ import { evenSlots, planBalance } from './plan.ts'
 import { raisingMode } from './quorum-writes.ts'
 import { deploymentOf, list, type Role, recordShard, unlistingElsewhere } from './records.ts'
 import { type Moving, resharding } from './reshard.ts'
-import { hasQuorumWrites, lackOfLeader, refuseForeignReplica, refuseMixedModes, refuseSmallShard } from './sync-sets.ts'
+import {
+  hasQuorumWrites,
+  lackOfLeader,
+  refuseForeignReplica,
+  refuseMixedModes,
+  refuseSmallShard,
+} from './sync-sets.ts'
 
 /**
  * Divides the slots evenly among the first nodes of `shards`, and makes the others their replicas. If the

@@ -42,8 +42,9 @@ export function refuseForeignReplica(node: ClusterNode, primary: ClusterNode): v
 /** @param size the nodes that the shard of `primary` would have */
 export function refuseSmallShard(primary: ClusterNode, size: number, noun = 'node'): void {
   if (!hasQuorumWrites(primary) || size >= MIN_SERVERS) return
-  const what = `The shard of ${primary.where} would have ${count(size, noun)}, but quorum writes need ${MIN_SERVERS}`
-  throw new Mistake(`${what}; give it more nodes, or switch quorum writes off.`)
+  const remedy = 'give it more nodes, or switch quorum writes off'
+  const what = `The shard of ${primary.where} would have ${count(size, noun)}`
+  throw new Mistake(`${what}, but quorum writes need ${MIN_SERVERS}; ${remedy}.`)
 }
 
 /** Null if the primary has no quorum writes, or leads a sync set. */

@@ -119,7 +119,8 @@ export async function acceptLoss(op: Operation, wanted: string | null = null): P
 
 /** A primary that waits for the voters of its record founds a sync set without them. */
 export async function goOnAlone(primary: Questioner): Promise<void> {
-  if ((await primary.info('quorum')).quorum?.state === 'forming') await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
+  if ((await primary.info('quorum')).quorum?.state === 'forming')
+    await primary.errorOf('QUORUM', 'ACCEPT-LOSS')
 }
 
 /** Only where no server that answers has anything, not even the record; returns whether that is so. */

@@ -9,8 +9,8 @@
  * Departs from Redis, which believes every hello.
  */
 import {
-  IS_BUSY,
   FOR_SERVER,
+  IS_BUSY,
   ROLE_CHANGED,
   SHUTTING_DOWN,
   SLOW_WORK,

@@ -10,9 +10,9 @@ import type { Level, MemberState } from './member-state.ts'
 import type { SiteState } from './site-state.ts'
 
 /**
- * Whether this server serves, in one word; docs/guarantees.md explains each. It is derived from the set, the lease
- * and the `Role` (leadership.ts), and no election goes by it. `campaigning` is a pre-candidate, a candidate, or a
- * primary that does not lead and so is about to be one.
+ * Whether this server serves, in one word; docs/guarantees.md explains each. It is derived from the set, the
+ * lease and the `Role` (leadership.ts), and no election goes by it. `campaigning` is a pre-candidate, a
+ * candidate, or a primary that does not lead and so is about to be one.
  */
 export type QuorumState =
   'off' | 'pending' | 'forming' | 'outsider' | 'leader' | 'isolated' | 'campaigning' | 'follower'

@@ -7,13 +7,7 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
-import {
-  isMember,
-  mostMembers,
-  reachedByMajority,
-  type SyncSet,
-  sameAddress,
-} from '../sync-set.ts'
+import { isMember, mostMembers, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Link } from './events.ts'
@@ -81,8 +75,8 @@ export class Leader {
   }
 
   /**
-   * Sends the first heartbeats. Until then no member knows that we lead. If we could not save a new set, we would
-   * restart without it and take writes beside it; so then each tick tries again.
+   * Sends the first heartbeats. Until then no member knows that we lead. If we could not save a new set, we
+   * would restart without it and take writes beside it; so then each tick tries again.
    */
   announce(): void {
     this.awaitsDisk = this.ctx.saved.set?.id !== this.set.id

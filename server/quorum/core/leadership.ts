@@ -80,7 +80,8 @@ export class Leadership {
     // A sentinel sends CONFIG REWRITE together with REPLICAOF NO ONE, before we can have won. The file must
     // not name the old primary any more, so `replicaof` is cleared now, and put back if we lose.
     ctx.emit({ type: 'setReplicaof', listed: false })
-    const won = (epoch: number): void => this.becomeLeaderElect({ ...ctx.state.set!, epoch, leader: ctx.state.id })
+    const won = (epoch: number): void =>
+      this.becomeLeaderElect({ ...ctx.state.set!, epoch, leader: ctx.state.id })
     const recovered = (lostSince: number): void => this.recover(lostSince)
     const election = new Election(ctx, this.follower, { ordered, after, won, recovered })
     this.election = election

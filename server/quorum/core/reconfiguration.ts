@@ -63,7 +63,9 @@ export class Reconfiguration {
     const current = new Map(statuses.map(({ member }) => [member.id, member]))
     const leaseMs = ctx.setting.leaseMs
     const voters = ctx.setting.voters ?? set.members
-    const members = this.mayChangeMembers() ? nextMembers(set, this.byRecord(statuses, voters), voters.length) : null
+    const members = this.mayChangeMembers()
+      ? nextMembers(set, this.byRecord(statuses, voters), voters.length)
+      : null
     const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
     return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
@@ -109,7 +111,7 @@ export class Reconfiguration {
       ctx,
       leader: { set },
     } = this
-    
+
     const working = statuses.filter(({ caughtUp, member }) => caughtUp && isMember(set, member.id)).length
     return statuses.map(({ member, caughtUp }) => {
       const votes = member.id === ctx.state.id || voters.some(({ id }) => id === member.id)

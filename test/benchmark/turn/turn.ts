@@ -2,7 +2,7 @@
  * The part `turn`: what one request of a lone client costs each process, in counts that do not depend on the
  * speed of the machine (docs/internals/benchmark.md). There is one replica: of two, the slower would batch.
  */
-import { founder, foundRecord } from '../../support/record.ts'
+
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { until } from '../../support/appliance.ts'
@@ -11,6 +11,7 @@ import { freePort } from '../../support/free-port.ts'
 import { startHaproxy } from '../../support/haproxy.ts'
 import { program } from '../../support/programs.ts'
 import { RawClient } from '../../support/raw-client.ts'
+import { founder, foundRecord } from '../../support/record.ts'
 import { ServerProcess, startProxy, startServer, stopAll } from '../../support/server-process.ts'
 import { untilInfo } from '../contestants.ts'
 import { buildEarlier } from '../lineup.ts'

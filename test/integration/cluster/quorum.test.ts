@@ -1,7 +1,8 @@
 /* Two shards of three processes each, with quorum writes. */
-import { foundRecord } from '../../support/record.ts'
+
 import { expect, test } from 'vitest'
 import { ClusterServer, eventually, SHARD_KEYS } from '../../support/cluster.ts'
+import { foundRecord } from '../../support/record.ts'
 
 /** Its slot is in the lower half. */
 const KEY = SHARD_KEYS[0]

@@ -4,7 +4,6 @@
  * every panel and rule. promtool checks what each kind of process exports.
  */
 
-import { founder, foundRecord } from '../../support/record.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { alertGroups, recordings } from '../../../grafana/source/build.ts'
@@ -15,6 +14,7 @@ import { freePort } from '../../support/free-port.ts'
 import { KNOWN_FINDINGS, lint, withAllSampled } from '../../support/metrics-lint.ts'
 import { Prometheus, type Series } from '../../support/prometheus.ts'
 import type { RawClient } from '../../support/raw-client.ts'
+import { founder, foundRecord } from '../../support/record.ts'
 import { plain } from '../../support/reply.ts'
 import { type ServerProcess, startHoldfast, startProxy, startSentinel } from '../../support/servers.ts'
 

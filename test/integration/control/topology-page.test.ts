@@ -2,7 +2,7 @@
  * The topology page in a real browser, with a live appliance: what an operator sees and does during a planned
  * failover and a real one. Screenshots are stored in screenshots/.
  */
-import { founder, foundRecord } from '../../support/record.ts'
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Browser, openBrowser, unfoldedText } from '../../support/browser.ts'
 import { freePort } from '../../support/free-port.ts'
+import { founder, foundRecord } from '../../support/record.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
 const token = 's3cret'

@@ -1,5 +1,5 @@
 /* Starts on a disk that another file has filled. Each process sees its files on a tmpfs of its own. */
-import { founder, foundRecord } from '../../support/record.ts'
+
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { obstacle } from '../../lab/sandbox.ts'
 import { node } from '../../support/programs.ts'
+import { founder, foundRecord } from '../../support/record.ts'
 import { type ProcessOptions, startHoldfast, startSentinel } from '../../support/servers.ts'
 import { ask } from '../cli/tool.ts'
 

@@ -1,6 +1,7 @@
 // Three hosts with a server and a sentinel each, and the condition under which they count as healthy.
-import { type Founder, foundRecord } from '../../support/record.ts'
+
 import { join } from 'node:path'
+import { type Founder, foundRecord } from '../../support/record.ts'
 import { until } from '../clock.ts'
 import { type Deployment, expectRunning, findPrimary, type Settings } from '../deployment.ts'
 import type { Host, Network } from '../network.ts'

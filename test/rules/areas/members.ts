@@ -43,8 +43,8 @@ export const rules: Rule[] = [
   ),
   rule('only voters join the sync set', 'so their end stops nothing', /the write/, [
     'server/quorum/core/reconfiguration.ts',
-    'if (voters === null) return statuses',
-    'return statuses',
+    'voters.some(({ id }) => id === member.id)',
+    'true',
   ]),
   rule('an empty server joins the leader that calls it', 'without any sentinel', /the read/, [
     'server/quorum/quorum.ts',

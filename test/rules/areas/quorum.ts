@@ -57,7 +57,7 @@ export const rules: Rule[] = [
   rule(
     'a voter follows no earlier leader',
     LOST,
-    [FOLLOWER, 'set.epoch >= epoch &&', ''],
+    [FOLLOWER, '&& set.epoch >= epoch', ''],
     [FOLLOWER, 'if (!this.isIn(set, set.epoch)) return false', ''],
     [DURABILITY, 'state.epoch === epoch &&', ''],
   ),

@@ -52,7 +52,10 @@ async function upgraded(ofSet: object = {}, ofState: (set: object) => object = (
     for (const name of machine.disk.root.names.keys().filter(name => name.startsWith('appendonly')))
       disk.root.names.set(name, machine.disk.root.names.get(name))
     disk.install(PROCESS.configFile, `${configText}\nquorum-min-servers 3\n`)
-    disk.install('/quorum.state', JSON.stringify({ ...rest, ...ofState(set), set: { ...set, founders, ...ofSet } }))
+    disk.install(
+      '/quorum.state',
+      JSON.stringify({ ...rest, ...ofState(set), set: { ...set, founders, ...ofSet } }),
+    )
   }
   for (const machine of [...old.servers.values(), ...old.sentinels.values()]) machine.boot()
   old.world.run(15_000)
@@ -79,7 +82,9 @@ describe('a sync set that was founded without a record', () => {
     it.startServer(3, 1, '')
     it.world.run(15_000)
     expect([field(it, 1, 'members_online'), it.ask(1, 'SET later v')]).toEqual(['2', '+OK'])
-    const { code, stderr } = await it.holdfast(`members found ${[1, 2, 3].map(n => `server=${server(n).host}:6379 sentinel=10.0.2.${n}:26379`).join(' ')}`)
+    const { code, stderr } = await it.holdfast(
+      `members found ${[1, 2, 3].map(n => `server=${server(n).host}:6379 sentinel=10.0.2.${n}:26379`).join(' ')}`,
+    )
     expect(code, stderr).toBe(0)
     await expectFounded(it)
   })

@@ -57,8 +57,6 @@ export class MembersRun extends QuorumRun<MembersPlan> {
     return this.illness() ?? this.silenceSince(this.actedAt)
   }
 
-  
-
   protected override begin(kind: MembersFaultKind, dice: SeededRandom, ms: number): Done {
     const { deployment } = this
     if (CHANGES.includes(kind)) return this.operator.begin(kind, dice)
@@ -116,7 +114,10 @@ export class MembersRun extends QuorumRun<MembersPlan> {
 
   protected override illness(): string | null {
     const { deployment, operator } = this
-    const wrong = (operator.work && `the tool: ${operator.work}`) ?? illness(deployment) ?? ('voters' in this.plan ? null : setIllness(deployment))
+    const wrong =
+      (operator.work && `the tool: ${operator.work}`) ??
+      illness(deployment) ??
+      ('voters' in this.plan ? null : setIllness(deployment))
     if (wrong !== null) return wrong
     const { node } = deployment.primaries[0]
     const idsOf = members =>

@@ -89,7 +89,8 @@ export function ambushFounding(deployment: Deployment, dice: SeededRandom): () =
   const founders = new Set<Machine>()
   const spring = (who: string, text: string): void => {
     const founder =
-      text.includes('elected as the leader of epoch 1.') && deployment.servers.find(({ host }) => host === who)
+      text.includes('elected as the leader of epoch 1.') &&
+      deployment.servers.find(({ host }) => host === who)
     if (!founder || founders.has(founder)) return
     founders.add(founder)
     const delayMs = dice.unit() * dice.pick([1, 4, 10])

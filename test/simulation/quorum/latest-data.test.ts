@@ -82,7 +82,9 @@ test('a snapshot from before a full sync does not pass for an epoch that the mem
   const it = threeEpochs()
   const [a, b] = it.servers
   it.ask(a, `SET long ${'x'.repeat(1000)}`)
-  const late = it.add('deployment-id ""\nreplicaof no one\nappendonly no\nsave ""\nquorum-writes no\nrepl-diskless-load swapdb')
+  const late = it.add(
+    'deployment-id ""\nreplicaof no one\nappendonly no\nsave ""\nquorum-writes no\nrepl-diskless-load swapdb',
+  )
   it.world.run(100)
   it.add(`replicaof ${late.host} 6379\nquorum-writes no\ndeployment-id ""`)
   it.world.run(6000)

@@ -47,20 +47,20 @@ describe.each(['no', 'receipt', 'fsync'])('with quorum-writes %s', mode => {
   })
 })
 
-  test('a running deployment is adopted, and keeps its ID through a restart', () => {
-    const it = new Trio('')
-    const [a, b] = it.servers
-    for (const server of it.servers) it.demand(server, 'CONFIG SET deployment-id one')
-    it.demand(a, 'SET k v')
-    it.world.run(500)
-    it.demand(a, it.founding())
-    it.world.run(500)
-    it.restart(b)
-    expect(it.ask(b, 'INFO replication')).toContain('deployment_id:one')
-    expect(it.ask(b, 'CONFIG SET deployment-id two')).toMatch(/belongs to the deployment one/)
-    it.demand(b, 'CONFIG SET deployment-id one')
-    expect(a.node.deployment.state).toBe('confirmed')
-  })
+test('a running deployment is adopted, and keeps its ID through a restart', () => {
+  const it = new Trio('')
+  const [a, b] = it.servers
+  for (const server of it.servers) it.demand(server, 'CONFIG SET deployment-id one')
+  it.demand(a, 'SET k v')
+  it.world.run(500)
+  it.demand(a, it.founding())
+  it.world.run(500)
+  it.restart(b)
+  expect(it.ask(b, 'INFO replication')).toContain('deployment_id:one')
+  expect(it.ask(b, 'CONFIG SET deployment-id two')).toMatch(/belongs to the deployment one/)
+  it.demand(b, 'CONFIG SET deployment-id one')
+  expect(a.node.deployment.state).toBe('confirmed')
+})
 
 test('further replicas do not vote, so their end stops nothing', () => {
   const it = Recorded.founded('receipt', 6)

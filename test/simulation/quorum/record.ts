@@ -17,7 +17,11 @@ export function entryOf({ host, node }: Machine, role = 'voter') {
 }
 
 /** The request for the first voter. */
-export function foundingOf(voters: readonly Machine[], sentinels: readonly Host[] = [], generation = 1): string {
+export function foundingOf(
+  voters: readonly Machine[],
+  sentinels: readonly Host[] = [],
+  generation = 1,
+): string {
   const members = [
     ...voters.map(each => entryOf(each)),
     ...sentinels.map(({ host }) => ({ kind: 'sentinel', host, port: SENTINEL_PORT })),

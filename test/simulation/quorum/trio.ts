@@ -55,7 +55,14 @@ export class Trio {
   list(voters = this.servers): void {
     for (let n = 0; n < 100; n++, this.world.run(50)) {
       const isUp = voters.every(({ node }) => node !== undefined)
-      if (isUp && this.change(this.leader(), voters.map(each => entryOf(each))) === '+OK') return
+      if (
+        isUp &&
+        this.change(
+          this.leader(),
+          voters.map(each => entryOf(each)),
+        ) === '+OK'
+      )
+        return
     }
     throw new Error(`the record is refused\n${this.world.trace.slice(-40).join('\n')}`)
   }

@@ -29,15 +29,6 @@ test('a primary of Redis serves, and has none of our sections', () => {
   })
 })
 
-test("an earlier release's leader does not serve while it doubts its site", () => {
-  const leader = ['holdfast_version:0.5.0', 'role:master', 'quorum_state:leader', 'site_role:active']
-  expect(infoOf(...leader, 'site_doubt:').authority.state).toBe('primary')
-  expect(infoOf(...leader, 'site_doubt:asking')).toMatchObject({
-    quorum: { isLeader: true },
-    authority: { state: 'unconfirmed' },
-  })
-})
-
 test('a refusal tells nothing, which differs from zero and from no', () => {
   expect(readInfo("NOPERM User app has no permissions to run the 'info' command")).toMatchObject({
     role: null,

@@ -3,7 +3,15 @@ import { expect, test } from 'vitest'
 import { Authority } from '../../../server/engine/authority.ts'
 import { ServerRoom } from '../commands/server-room.ts'
 
-const ACTS = ['append', 'append-setting', 'append-note', 'append-admitted', 'write', 'mark', 'archive'] as const
+const ACTS = [
+  'append',
+  'append-setting',
+  'append-note',
+  'append-admitted',
+  'write',
+  'mark',
+  'archive',
+] as const
 
 test.each([
   [[], 'fenced', []],

@@ -287,9 +287,7 @@ test.each([
   expect([codesOf(verdict)[0], verdict.takesWrites]).toEqual([code, false])
   expect(verdict.resilience.tolerated).toBe(0)
   expect(
-    JSON.stringify(verdict, ['problems', 'message']).match(
-      /members found[^\\]*|accept-loss|quorum leave/g,
-    ),
+    JSON.stringify(verdict, ['problems', 'message']).match(/members found[^\\]*|accept-loss|quorum leave/g),
   ).toEqual(advice)
 })
 

@@ -5,7 +5,16 @@ import { readRequest, requestText } from '../../../server/quorum/messages.ts'
 const id = 'a'.repeat(40)
 const from = { id, host: '10.0.1.1', port: 6379 }
 const numbers = { generation: 1, epoch: 1, version: 1, leaseMs: 1000 }
-const set = { id, origin: id, leader: id, mode: 'receipt', founding: false, ending: false, members: [from], ...numbers }
+const set = {
+  id,
+  origin: id,
+  leader: id,
+  mode: 'receipt',
+  founding: false,
+  ending: false,
+  members: [from],
+  ...numbers,
+}
 
 test.each([
   ['pre-vote', 'probe'],

@@ -348,7 +348,8 @@ describe('times', () => {
         lines++
       }
       // The checksum of an image may contain any byte.
-      if (!name.endsWith('.rdb')) expect(text.replaceAll(/#TS:\d{10}\r\n/g, '')).not.toMatch(/#(?!CRC:|W:)/)
+      if (!name.endsWith('.rdb'))
+        expect(text.replaceAll(/#TS:\d{10}\r\n/g, '')).not.toMatch(/#(?!CRC:|W:|PATHS:)/)
     }
     return lines
   }
@@ -398,7 +399,7 @@ describe('times', () => {
     it.say('SET', 'a', 1)
     it.say('SET', 'b', 1)
     it.settle()
-    expect(text('1.base.aof')).toBe('#TS:1700000000\r\n#CRC:7134c5bc\r\n')
+    expect(text('1.base.aof')).toMatch(/^#TS:1700000000\r\n#PATHS:redis\r\n#CRC:\w{8}\r\n$/)
     expect(unframed(text('1.incr.aof'))).toMatch(/^#TS:1700000000\r\n\*2\r\n\$6\r\nSELECT[^#]*a[^#]*b[^#]*$/s)
     it.pass(1000)
     it.aof.rewriter.ask(false)
