@@ -195,18 +195,24 @@ withRepeats(
     it.expectVoters(second)
     it.demand(it.owner(it.keys[1]!)!, `SET ${it.keys[1]} 1`)
   })
+})
 
-  test('a cluster without an ID is adopted under writes, and then refuses a stranger', async () => {
-    const it = await new Scene(mode, []).create()
-    const writer = new Writer(it, it.keys[0]!, 30)
-    await expect(it.members('drain', [it.servers[0]!])).rejects.toThrow('members found')
-    await it.haltingly(op => adopt(op, 'd'))
-    for (const group of it.groups) it.expectVoters(group)
-    expectWhole(it, writer)
-    const stranger = it.start(it.addServer('deployment-id other'))
-    await expect(it.members('add', [stranger])).rejects.toThrow('has the deployment-id other')
-    await expect(useTool(it, op => addShard(op, [at(stranger)]))).rejects.toThrow('deployment-id other')
-  })
+test('a cluster without an ID is adopted under writes, and then refuses a stranger', async () => {
+  const it = await new Scene('no', []).create()
+  const writer = new Writer(it, it.keys[0]!, 30)
+  await expect(it.members('drain', [it.servers[0]!])).rejects.toThrow('members found')
+  await it.haltingly(op => adopt(op, 'd'))
+  for (const group of it.groups) it.expectVoters(group)
+  expectWhole(it, writer)
+  const stranger = it.start(it.addServer('deployment-id other'))
+  await expect(it.members('add', [stranger])).rejects.toThrow('has the deployment-id other')
+  await expect(useTool(it, op => addShard(op, [at(stranger)]))).rejects.toThrow('deployment-id other')
+})
+
+test('a new cluster with quorum writes and without an ID gets one', async () => {
+  const it = await new Scene('receipt', ['deployment-id ""']).create()
+  for (const group of it.groups) it.expectVoters(group)
+  expect(new Set(it.servers.map(({ node }) => node.deployment.id)).size).toBe(1)
 })
 
 test('what would cost one shard its majority changes none', async () => {

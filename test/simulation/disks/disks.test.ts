@@ -216,9 +216,12 @@ describe('the state file', () => {
 
   test('is not brought back by a save that QUORUM LEAVE overtakes', () => {
     const { it, b } = promising()
+    const { memberId } = b.node.quorum
     expect([it.ask(b, 'QUORUM LEAVE'), b.disk.text('quorum.state')]).toEqual(['+OK', null])
     it.world.run(3000)
-    expect(b.disk.text('quorum.state')).toBe(null)
+    // It may have saved the record again, under its new ID.
+    const last = b.disk.text('quorum.state')?.trim().split('\n').at(-1)
+    expect(JSON.parse(last ?? '{}').id).not.toBe(memberId)
   })
 
   test('has one line after a shutdown during a save, and the member is intact', () => {

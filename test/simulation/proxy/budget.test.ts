@@ -7,8 +7,8 @@ const MIB = 2 ** 20
 const bulk = (text: string) => `$${text.length}\r\n${text}`
 const hot = (bytes: number) => `${'\0'.repeat(bytes - 1)}x`
 
-function startCache(way: string, hotBytes: number, budget = '1mb', config = '') {
-  const it = start('receipt', ['maxmemory-policy allkeys-lru', `client-buffer-budget ${budget}`], config)
+function startCache(way: string, hotBytes: number, budget = '1mb', config = '', mode = 'receipt') {
+  const it = start(mode, ['maxmemory-policy allkeys-lru', `client-buffer-budget ${budget}`], config)
   const { world, servers } = it
   const { node } = servers[0]
   const { server } = node
@@ -172,7 +172,8 @@ test.each([
   ['auto', 'at the primary', true],
   ['0', 'through the proxy', true],
 ])('with the budget %s and clients that come %s, buffers evict keys: %s', (budget, way, evicts) => {
-  const it = startCache(way, 200_000, budget)
+  // A server with a `deployment-id`, which quorum writes need, has the budget from its start.
+  const it = startCache(way, 200_000, budget, '', 'no')
   const [client] = it.crowd(1)
   client.write('GET hot\r\n'.repeat(10))
   it.repliesOf([client], 10)

@@ -30,6 +30,12 @@ export function foundingOf(
   return `DEPLOYMENT FOUND ${JSON.stringify({ id, generation, version: 1, members })}`
 }
 
+/** The request for the next version of that primary's record. */
+export function changeOf({ node }: Machine, members: readonly object[]): string {
+  const { record } = node.deployment
+  return `DEPLOYMENT SET ${JSON.stringify({ ...record, version: record.version + 1, members })}`
+}
+
 /** Lets time pass until the first voter has the others as its replicas, and has taken the record. */
 export function found(world: World, voters: readonly Machine[], sentinels: readonly Host[] = []): void {
   world.runUntil(() => voters.every(({ isReady }) => isReady))

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Machine } from '../world/machine.ts'
 import { longKey } from '../world/work.ts'
-import { entryOf } from './record.ts'
+import { changeOf, entryOf } from './record.ts'
 import { Trio } from './trio.ts'
 
 const WRITE = 'SET k new'
@@ -149,7 +149,7 @@ test('a majority agrees to each change of the set', () => {
   const [a, b, c] = it.servers
   it.isolate(a, b)
   // The old leader still has its lease, and takes a record without the other side.
-  it.connect(a).send(it.changing(a, [entryOf(a), entryOf(b)]))
+  it.connect(a).send(changeOf(a, [entryOf(a), entryOf(b)]))
   it.elect(c)
   it.world.run(3000)
   expectKept(it, it.ask(a, WRITE), c)

@@ -3,7 +3,7 @@ import { VirtualClient } from '../world/client.ts'
 import type { Machine } from '../world/machine.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
 import { World } from '../world/world.ts'
-import { entryOf, found, foundingOf, ID, lacksRecord } from './record.ts'
+import { changeOf, entryOf, found, foundingOf, ID, lacksRecord } from './record.ts'
 
 /** For scenarios in which an operator accepts a loss of power. */
 export const WAITING = 'quorum-writes receipt\nquorum-after-power-loss wait'
@@ -40,15 +40,9 @@ export class Trio {
     return foundingOf(voters, [], generation)
   }
 
-  /** The request for the next version of the record. */
-  changing(primary: Machine, members: object[]): string {
-    const { record } = primary.node.deployment
-    return `DEPLOYMENT SET ${JSON.stringify({ ...record, version: record.version + 1, members })}`
-  }
-
   /** Returns the reply. */
   change(primary: Machine, members: object[]): string | null {
-    return this.ask(primary, this.changing(primary, members))
+    return this.ask(primary, changeOf(primary, members))
   }
 
   /** Makes these servers the voters, as soon as the leader accepts that. */

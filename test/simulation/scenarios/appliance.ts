@@ -52,8 +52,14 @@ export class Appliance {
     const { sentinels, servers, world } = this
     world.time.after(FOUND_AGAIN_MS, () => {
       if (!servers.every(({ isReady }) => isReady)) return this.foundSoon()
-      const retry = ([reply]: string[]) => reply === '+OK' || this.foundSoon()
-      this.commands(servers[0], [foundingOf(servers, sentinels)], OPERATOR_TIMEOUT_MS, retry)
+      const password = servers[0].node.server.store.text('requirepass')
+      const lines = [...(password ? [`AUTH ${password}`] : []), foundingOf(servers, sentinels)]
+      this.commands(
+        servers[0],
+        lines,
+        OPERATOR_TIMEOUT_MS,
+        replies => replies.at(-1) === '+OK' || this.foundSoon(),
+      )
     })
   }
 

@@ -1,6 +1,7 @@
 /* Subscribers and publishers at a cluster's URL, while primaries fail and slots move. */
 import { expect, test } from 'vitest'
 import { idOf, PORT } from '../cluster/shards.ts'
+import { changeOf, entryOf } from '../quorum/record.ts'
 import { A, B, C, HOME, start } from './start.ts'
 import { delay, fail, heard, outcome, SCRIPT, type Setting, subscribeAt } from './subscribers.ts'
 
@@ -167,6 +168,8 @@ test('a subscriber stays at a primary that has heard messages before it joined t
   world.run(100)
   scene.demand(added, `CLUSTER REPLICATE ${idOf(home)}`)
   world.run(3000)
+  scene.demand(home, changeOf(home, [...home.node.deployment.record.members, entryOf(added)]))
+  world.run(500)
   scene.elect(added, '')
   connect('PUBLISH news 2')
   expect(outcome(it, subscriber)).toEqual(['1 2'])
