@@ -216,7 +216,8 @@ describe('the leader', () => {
     const before = endOf(primary)
     link.acknowledge = acknowledge
     link.acknowledge()
-    it.world.run(2)
+    // Its twenty packets take about 2 ms.
+    it.world.run(5)
     expect(writer.replies).toEqual(['+OK'])
     expect(endOf(primary), 'the request waits for the next turn').toBeGreaterThan(before)
   })
