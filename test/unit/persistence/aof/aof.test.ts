@@ -406,7 +406,9 @@ describe('times', () => {
     it.settle()
     it.say('SET', 'c', 1)
     it.settle()
-    expect(text('2.base.aof')).toMatch(/^#TS:1700000001\r\n\*2\r\n\$6\r\nSELECT[^#]*#CRC:\w{8}\r\n$/)
+    expect(text('2.base.aof')).toMatch(
+      /^#TS:1700000001\r\n#PATHS:redis\r\n\*2\r\n\$6\r\nSELECT[^#]*#CRC:\w{8}\r\n$/,
+    )
     expect(unframed(text('2.incr.aof'))).toMatch(/^#TS:1700000001\r\n\*2\r\n\$6\r\nSELECT[^#]*c[^#]*$/s)
     it.room.server.store.set([
       ['aof-timestamp-enabled', 'no'],
