@@ -68,7 +68,7 @@ export const rules: Rule[] = [
   ),
   {
     name: 'a subscriber of a shard channel stays when its primary follows a successor that has no slots yet',
-    off: [['server/cluster/routing/routing.ts', 'else if (hasMoved)', 'else']],
+    off: [['server/cluster/routing/routing.ts', 'if (hasMoved)', 'if (true)']],
     scenario: ['simulation/shard-proxy/finds.test.ts', 'follows a successor that has no slots yet'],
     fails: /stays open/,
   },
