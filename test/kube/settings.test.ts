@@ -1,5 +1,5 @@
 /*
- * A release with sentinels that begins asynchronously, and whose modes and password are changed while it
+ * A release with sentinels that begins asynchronously, and whose modes and users are changed while it
  * serves.
  */
 import { expect, test } from 'vitest'
@@ -9,7 +9,6 @@ import { useRelease } from './release.ts'
 
 const release = useRelease('settings', {
   'auth.usersSecret': 'users',
-  'auth.oldPasswordSeconds': 0,
   'server.quorumWrites': 'no',
   'proxy.enabled': false,
   'server.minReadySeconds': 0,
@@ -54,19 +53,6 @@ test('shared settings outlast the pods, until the values change; quorum writes a
   await applications.through('quorum writes off', 'planned', () => release.upgrade(changed))
   expect(await askAll('CONFIG GET maxmemory', 'server')).toEqual(['maxmemory,125829120'])
   expect(await askAll('CONFIG GET timeout', 'server')).toEqual(['timeout,500'])
-})
-
-test('a new password in the Secret is rotated in', async () => {
-  const [old, password] = [release.password, 'an "other" one']
-  await applications.through('new password', 'planned', async () => {
-    await release.patchSecret('holdfast-auth', { password })
-    release.password = password
-    await release.untilEvent(/old password is no longer valid/)
-  })
-  for (const component of ['server', 'sentinel'])
-    expect(await askAll('PING', component, ['', old]), component).toEqual([
-      expect.stringContaining('WRONGPASS'),
-    ])
 })
 
 test('a changed Secret of users reaches all pods', async () => {
