@@ -9,7 +9,7 @@ import { without } from './switches.ts'
 const FIRST_SEEDS = {
   'a write is confirmed when a majority has it': 1,
   'a read waits for what it shows': 1,
-  'a primary without a lease does not reply': 44,
+  'a primary without a lease does not reply': 118,
 }
 /** Clients notice these in the same ways. */
 const FURTHER_SEEDS = {
