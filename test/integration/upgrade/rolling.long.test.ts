@@ -1,9 +1,11 @@
 /*
  * The steps of docs/upgrading.md, from the last release to this checkout, while an application writes.
- * No acknowledged write is lost, shared users stay, and moments of the backup from each stage can be restored.
+ * No acknowledged write is lost, none runs twice behind a proxy of either release, shared users stay, and
+ * moments of the backup from each stage can be restored.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster, Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
 import { here, lastRelease, programOf } from '../../released/tree.ts'
@@ -16,8 +18,9 @@ import {
   untilWhole,
 } from '../../support/appliance.ts'
 import { ClusterServer, formCluster, untilAgreed } from '../../support/cluster.ts'
+import { plain } from '../../support/reply.ts'
 import { stopAll } from '../../support/server-process.ts'
-import { type ServerProcess, startHoldfast } from '../../support/servers.ts'
+import { type ServerProcess, startHoldfast, startProxy } from '../../support/servers.ts'
 import { ask, at, directory, holdfast } from '../cli/tool.ts'
 import { untilHealthy } from '../deploy/running-up.ts'
 import { expectMoment, type Moment, Writer } from './writer.ts'
@@ -90,6 +93,27 @@ async function restoreAll(
   }
 }
 
+/**
+ * Counts on one connection to a proxy of that checkout. The function that it returns stops that, and fails if
+ * the connection has closed, or a request has not run exactly once.
+ */
+async function countAtProxy(root: string, sentinels: ServerProcess[]): Promise<() => Promise<void>> {
+  const ports = sentinels.map(({ port }) => port)
+  const proxy = await startProxy(ports, { program: programOf(root, 'proxy') })
+  const client = await proxy.connect({ patienceMs: 120_000 })
+  let runs = true
+  const count = async () => {
+    for (let n = 1; runs; n++, await sleep(20))
+      expect(plain(await client.send('INCR', `count:${proxy.port}`))).toBe(n)
+  }
+  const failure = count().catch(error => error)
+  return async () => {
+    runs = false
+    expect(await failure).toBeUndefined()
+    await proxy.stop()
+  }
+}
+
 test('sentinels with quorum writes', async () => {
   const store = 'sentinels'
   const old = { server: programOf(released, 'server'), sentinel: programOf(released, 'sentinel') }
@@ -107,6 +131,7 @@ test('sentinels with quorum writes', async () => {
   await addUser(first, 'app')
   const client = new Redis({ sentinels: sentinelAddresses(appliance), name: masterName, ...LOGIN })
   const writer = new Writer(client)
+  const counters = await Promise.all([released, here].map(root => countAtProxy(root, sentinels)))
   await untilArchived([first])
   const moments = [await writer.moment()]
 
@@ -129,6 +154,7 @@ test('sentinels with quorum writes', async () => {
   const primary = await settle()
   moments.push(await writer.moment())
   await writer.finish()
+  for (const finish of counters) await finish()
   await expectEqual(appliance, primary)
   await expectUsers(servers, 'app', 'by-old', 'by-new')
   await untilArchived([primary])
