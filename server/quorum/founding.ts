@@ -14,7 +14,7 @@ import type { Shard } from './shard.ts'
 import type { SiteRules } from './site-rules.ts'
 import type { StateFile } from './state-file.ts'
 
-export const FOREIGN = 'is Redis, Valkey or an earlier Holdfast'
+export const FOREIGN = 'is Redis or Valkey'
 const OTHER_USER = "logs in neither as this server's masteruser nor as a user who may run REPLICAOF"
 /** A refused replica tries again every second; one that has not for this long has gone. */
 const REMEMBERED_MS = 3000

@@ -35,7 +35,7 @@ export function refuseMixedModes(nodes: readonly ClusterNode[]): void {
 /** The primary would refuse it for ever. */
 export function refuseForeignReplica(node: ClusterNode, primary: ClusterNode): void {
   if (!hasQuorumWrites(primary) || infoOf(node).quorumMode !== null) return
-  const what = `${node.where} is Redis, Valkey or an earlier Holdfast, and the shard has quorum writes`
+  const what = `${node.where} is Redis or Valkey, and the shard has quorum writes`
   throw new Mistake(`${what}; "holdfast cluster quorum-writes no ${primary.where}" switches them off.`)
 }
 

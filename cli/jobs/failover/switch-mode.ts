@@ -40,9 +40,7 @@ export async function switchMode(op: Operation, mode: string): Promise<boolean> 
   if (answer instanceof Mistake) throw new Mistake(`The primary cannot be asked. ${answer.message}`)
   if (info!.role !== 'primary') throw new Mistake(`${where} has just become a replica; try again.`)
   if (lacksMode(primary) && mode !== 'no')
-    throw new Mistake(
-      `The primary ${where} is Redis, Valkey or an earlier Holdfast: it has no quorum writes.`,
-    )
+    throw new Mistake(`The primary ${where} is Redis or Valkey: it has no quorum writes.`)
   if (!lacksMode(primary)) await refuseWithoutConfig(op, primary, `quorum-writes ${mode}`)
   // In the real run the primary finds this, among the replicas that only it knows too.
   const foreign = servers.find(each => lacksMode(each) && isFedBy(each, primary))
