@@ -66,6 +66,8 @@ const SERVED = /^server /
 const REFUSED = /^refused$/
 const [client, nobody, stranger] = [{}, { shows: null }, { shows: 'stranger' }]
 const v12 = { maxVersion: 'TLSv1.2' } as const
+/** Not every build of Node offers this cipher by default. */
+const dhe = { ...v12, ciphers: 'DHE-RSA-AES128-GCM-SHA256' }
 const v11 = { minVersion: 'TLSv1.1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT:@SECLEVEL=0' } as const
 const [AES128, AES256] = ['ECDHE-ECDSA-AES128-GCM-SHA256', 'ECDHE-ECDSA-AES256-GCM-SHA384']
 const CHACHA = 'TLS_CHACHA20_POLY1305_SHA256'
@@ -300,10 +302,10 @@ const ciphers: TlsCase[] = [
       visits: [[{ ...v12, ciphers: `${AES128}:${AES256}` }, prefers === 'yes' ? /AES256/ : /AES128/]],
     }),
   ),
-  { set: { ...identity('rsa'), 'tls-ciphers': 'DHE-RSA-AES128-GCM-SHA256' }, visits: [[v12, / dh2048/]] },
+  { set: { ...identity('rsa'), 'tls-ciphers': 'DHE-RSA-AES128-GCM-SHA256' }, visits: [[dhe, / dh2048/]] },
   {
     set: { ...identity('rsa'), 'tls-ciphers': 'DHE-RSA-AES128-GCM-SHA256', 'tls-dh-params-file': '@/dh.pem' },
-    visits: [[v12, / dh3072/]],
+    visits: [[dhe, / dh3072/]],
   },
   ...['empty', 'junk', 'junk-dh.pem', 'ca.crt', 'nowhere'].map(name => ({
     set: { 'tls-dh-params-file': `@/${name}` },
