@@ -1,6 +1,7 @@
 #!/bin/sh
-# npm's `prepare`: makes dist/ after an installation in a checkout, before `npm pack`, and for an installation
-# from git. In a global installation from git, npm leaves out the dependencies that this needs.
+# Makes dist/ before `npm pack`, and after `npm install` in a checkout. For a git URL, npm runs the latter in
+# its clone, because there is a `prepack`. So the installed package needs no script of its own.
+# In a global installation from git, npm leaves out the dependencies that this needs.
 set -e
 node --input-type=module <shared/io/check-node.ts
 if [ ! -d node_modules/rolldown ]; then
@@ -15,5 +16,4 @@ fi
 say() { (printf '\r%s\n' "$@" >/dev/tty) 2>/dev/null || true; }
 say 'Building Holdfast from git. This can take a few minutes ...'
 node bundle/main.ts
-say 'Holdfast is built. Once npm has ended, start it with: npx holdfast up' \
-  'If npm warns of the install script "prepare", it means this build.'
+say 'Holdfast is built. Once npm has ended, start it with: npx holdfast up'

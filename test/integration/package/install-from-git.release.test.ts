@@ -1,4 +1,4 @@
-/* The package, installed from a git URL: npm builds it with its install scripts. */
+/* The package, installed from a git URL: npm builds it in its clone. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -30,7 +30,10 @@ test(
   'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
   async ({ onTestFinished }) => {
     const { cwd, options, here } = await project('from-git', 11)
-    await here('npm', 'install', '--no-audit', '--no-fund', `git+file://${await repository()}`)
+    const install = start('npm', ['install', '--no-audit', '--no-fund', `git+file://${await repository()}`], options)
+    const { code, stderr } = await install.ended
+    expect(code, stderr).toBe(0)
+    expect(stderr).not.toMatch(/scripts/)
     const packages = readdirSync(join(cwd, 'node_modules')).filter(each => !each.startsWith('.'))
     expect(packages).toEqual(['holdfast'])
     const files = readdirSync(join(cwd, 'node_modules/holdfast'))
