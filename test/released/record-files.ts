@@ -193,7 +193,7 @@ async function writeSentinels() {
   else rmSync(join(top, 'sentinel-state'), { recursive: true })
 }
 
-/** A sync set of one server. In the mode fsync its data also counts on another machine. */
+/** A sync set of one server, without a record. In the mode fsync its data also counts on another machine. */
 async function writeMember() {
   const lines = ['save ""', 'appendonly yes', 'quorum-min-servers 1']
   const { ask, stop } = await start('server', 'quorum', 17001, lines)
@@ -206,13 +206,7 @@ async function writeMember() {
 
 /** The same with a record of its members, as `up`, `init` and the chart have. */
 async function writeRecordedMember() {
-  const lines = [
-    'save ""',
-    'appendonly yes',
-    'quorum-min-servers 1',
-    'quorum-writes fsync',
-    'deployment-id one',
-  ]
+  const lines = ['save ""', 'appendonly yes', 'quorum-writes fsync', 'deployment-id one']
   const { ask, stop } = await start('server', 'recorded', 17001, lines)
   const { quorum_member_id: id } = Object.fromEntries((await membershipOf(ask)).map(line => line.split(':')))
   const members = [{ kind: 'server', host: '127.0.0.1', port: 17001, role: 'voter', id }]
@@ -257,7 +251,7 @@ rmSync(top, { recursive: true, force: true })
 const [only, firstPort = 17001] = process.argv.slice(4)
 if (only === undefined || only === 'data') await writeAllData()
 if (only === undefined) await writeOthers()
-if ((only ?? 'quorum') === 'quorum' && existsSync(join(root, 'server/quorum'))) await writeMember()
+if ((only ?? 'quorum') === 'quorum' && existsSync(join(root, 'server/quorum/automatic'))) await writeMember()
 if ((only ?? 'quorum') === 'quorum' && hasExpiringMembers) await writeRecordedMember()
 if ((only ?? 'import') === 'import' && existsSync(join(root, 'server/cluster'))) {
   contents.imports = await recordMigration(root, top, Number(firstPort))

@@ -59,10 +59,7 @@ export function serverDirectives(state: State, { open = [], memory }: OwnValues)
     // render.ts adds the passwords. Without the line, the user would take only the one that this pod uses.
     [`user ${NODE_USER}`]:
       shares && password !== '' && (sharing === 'prepare' || rotation) ? 'on ~* &* +@all' : undefined,
-    ...(open.includes('quorum-writes') && {
-      'quorum-writes': isOn ? modes.quorumWrites : undefined,
-      'quorum-min-servers': isOn ? 3 : undefined,
-    }),
+    ...(open.includes('quorum-writes') && { 'quorum-writes': isOn ? modes.quorumWrites : undefined }),
     ...((memory!.isComputed || !dataFits(memory!, state)) && { maxmemory }),
     ...(memory!.isComputed && memory!.hasBackups && { 'backup-buffer-size': backupBufferOf(maxmemory) }),
     ...(open.includes('cluster-require-full-coverage') && {

@@ -18,7 +18,6 @@
 {{- define "holdfast.quorumConflict" -}}
 {{- $server := .server -}}
 {{- $count := int $server.replicas -}}
-{{- $least := get $server.config "quorum-min-servers" | int -}}
 {{- $away := $server.podDisruptionBudget.maxUnavailable -}}
 {{- if kindIs "string" $away -}}
 {{- $away = div (add 99 (mul (trimSuffix "%" $away | atoi) $count)) 100 -}}
@@ -27,8 +26,6 @@
 server.quorumWrites: {{ .mode }} needs 3 servers or more, and server.replicas is {{ $count }}: with fewer, every restart would stop the writes
 {{- else if and (eq .mode "fsync") (not (and $server.persistence.enabled $server.persistence.appendonly)) -}}
 server.quorumWrites: fsync needs server.persistence.enabled and server.persistence.appendonly
-{{- else if gt $least $count -}}
-server.config.quorum-min-servers: a sync set cannot have {{ $least }} servers when there are {{ $count }}
 {{- else if and $server.podDisruptionBudget.enabled (ge (mul 2 (int $away)) $count) -}}
 server.podDisruptionBudget.maxUnavailable: without {{ int $away }} of {{ $count }} servers, quorum writes would stop
 {{- end -}}

@@ -53,8 +53,6 @@ data:
     {{- end }}
     {{- with and (ne (toString .Values.server.quorumWrites) "auto") (include "holdfast.quorumWrites" .) }}
     quorum-writes {{ . }}
-    {{- /* Not the number of servers: scaling would then restart the pods, and a smaller set could not shrink. */}}
-    quorum-min-servers 3
     {{- end }}
     {{- if .Values.backup.to }}
     {{- include "holdfast.backupDirectives" . | trim | nindent 4 }}

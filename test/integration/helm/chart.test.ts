@@ -317,7 +317,6 @@ test.each<[Values, string]>([
     { 'server.quorumWrites': 'fsync', 'server.persistence.appendonly': false },
     'fsync needs server.persistence',
   ],
-  [{ 'server.quorumWrites': 'receipt', 'server.config.quorum-min-servers': 4 }, 'cannot have 4 servers'],
   [
     { 'server.quorumWrites': 'receipt', 'server.podDisruptionBudget.maxUnavailable': '40%' },
     'without 2 of 3 servers',

@@ -102,7 +102,6 @@ describe('a new release', () => {
     [{ 'server.replicas': 1, 'sentinel.replicas': 1 }, 'no proxy', 'needs 3 servers'],
     [{ 'server.replicas': 2, 'server.resources.limits.memory': '512Mi' }, 'no proxy', 'needs 3 servers'],
     [{ 'server.podDisruptionBudget.maxUnavailable': '50%' }, 'no proxy', 'without 2 of 3'],
-    [{ 'server.config.quorum-min-servers': 5 }, 'no proxy', 'cannot have 5'],
     [{ 'server.persistence.enabled': false }, 'no proxy', 'on a volume'],
     [{ 'server.persistence.appendonly': false }, 'no proxy', 'on a volume'],
     [{ 'cluster.enabled': true }, 'receipt proxy', 'Give those clusterUri'],

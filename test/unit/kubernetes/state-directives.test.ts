@@ -27,7 +27,7 @@ test.each([
   ['yes', ['shared-config', 'shared-config-same-files', 'masteruser']],
 ] as const)('with sharing %s a server gets %j', (sharing, names) => {
   const given = pairsOf(serverDirectives({ ...STATE, sharing }, OWN)).map(([name]) => name)
-  expect(given).toEqual([...names, 'quorum-writes', 'quorum-min-servers', 'maxmemory'])
+  expect(given).toEqual([...names, 'quorum-writes', 'maxmemory'])
   expect(pairsOf(sentinelDirectives({ ...STATE, sharing }, 'shop'))).toEqual(
     sharing === 'yes' ? [['sentinel auth-user shop', 'holdfast-node']] : [],
   )
