@@ -55,7 +55,7 @@ export class Trunks {
     return this.latest?.address === address && this.latest.state === 'open'
   }
 
-  /** A primary may know trunks although it has refused one: it was full, or Holdfast has replaced Redis since. */
+  /** A primary may know trunks although it has refused one: it was full, or it was Redis then. */
   learn(areKnown: boolean): void {
     this.areUnknown = !areKnown
     if (areKnown && this.latest?.state === 'refused') this.latest = null

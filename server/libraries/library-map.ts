@@ -77,7 +77,7 @@ export class LibraryMap extends StampedMap<Entry> {
     else this.metadata.set(STAMPS, name, `${stamp} ${this.functions.libraries.get(name)?.digest ?? ''}`)
   }
 
-  /** A primary that is Redis or Valkey changes a library and leaves its record. That change is the later one. */
+  /** Redis, as a primary, changes a library and leaves its record. That change is the later one. */
   private stampFor(name: string, digest: string): string {
     const [, stamp = UNSTAMPED, recorded = digest] = RECORD.exec(this.metadata.get(STAMPS, name) ?? '') ?? []
     if (recorded === digest) return stamp

@@ -1,3 +1,7 @@
+/*
+ * Data around the boundaries of all encodings goes to each peer and comes from it: as payloads, in the log,
+ * in a file and by a full sync. The receiver must read every element, because peers load what they crash at.
+ */
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'

@@ -158,8 +158,8 @@ async function load<H extends Helpers>(
 }
 
 /**
- * A flush at the URL, or in the log of 0.6.0, drops the indexes of all shards, so those that are flushed later
- * lack them at their points. Of two definitions with one name, that of `earlier` stays.
+ * A flush at the URL, or in the log of 0.6.0, drops the indexes of all shards, so those that are flushed
+ * later lack them at their points. Of two definitions with one name, that of `earlier` stays.
  */
 function withIndexesOf(earlier: readonly Entry[], metadata: readonly Entry[]): Entry[] {
   const keyOf = ({ kind, name }: Entry): string => `${kind} ${name}`

@@ -1,3 +1,7 @@
+/**
+ * Joins the outcome of a primary's check with the members that the tool has found. Any that the check has not
+ * reached counts against a majority, and keeps the result from being `equal`.
+ */
 import {
   type DifferingKey,
   haveDifferentData,

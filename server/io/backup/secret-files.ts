@@ -74,7 +74,7 @@ function filesIn(directory: string): Map<string, string> {
   return new Map(present.map(name => [name, linesOf(join(directory, name))[0]!]))
 }
 
-/** The section `[default]`, or the only one, or the lines before any section, which may begin with `export`. */
+/** The section `[default]`, the only one, or else the lines outside any. A line may begin with `export`. */
 function profileIn(path: string): Map<string, string> {
   const lines = linesOf(path)
   // The parser would give the values after such a line to the section before it.

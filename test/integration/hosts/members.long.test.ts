@@ -1,3 +1,4 @@
+/* Hosts change as docs/hosts.md says, with real processes from the files of `holdfast init`. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'

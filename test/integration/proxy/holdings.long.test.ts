@@ -1,3 +1,4 @@
+// Cursors and IDs behind a proxy, when the server restarts.
 import { expect, test } from 'vitest'
 import { fixedSentinel } from '../../support/fixed-sentinel.ts'
 import { plain } from '../../support/reply.ts'

@@ -1,3 +1,4 @@
+/* Subscribers behind proxies that are processes. test/simulation/proxy/messages.test.ts has the single cases. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { handOver, replaceSilent, startAppliance, untilWhole } from '../../support/appliance.ts'

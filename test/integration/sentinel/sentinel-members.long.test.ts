@@ -1,3 +1,4 @@
+/* Real processes go by the record, also beside a sentinel of Redis and one of the last release. */
 import { expect, test } from 'vitest'
 import { lastRelease, programOf } from '../../released/tree.ts'
 import { agreedPrimary, masterName, startAppliance, until, untilSettled } from '../../support/appliance.ts'
