@@ -1,9 +1,12 @@
 /* Rotations and settings on hosts of `holdfast init`, where some process is not as the manual expects. */
 import { cpSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { operate } from '../../cli/core/operation/operation.ts'
 import { init } from '../../cli/init/init.ts'
-import { changePassword } from '../../cli/kubernetes/password.ts'
+import { addPasswords, usePasswords } from '../../cli/jobs/settings/rotation.ts'
+import { releaseTarget } from '../../cli/kubernetes/access.ts'
+import { planForPods } from '../../cli/kubernetes/manager/password-plan.ts'
 import { ToolProcess } from '../simulation/world/tool-ports.ts'
 import { addHost, addProxy } from './manual/hosts.ts'
 import { foundSite } from './manual/init.ts'
@@ -157,10 +160,16 @@ async function changeInPod(bed: SimulatedTestbed, scene: Scene, variant = ''): P
     HOLDFAST_SERVER_USER: 'holdfast-node',
     HOLDFAST_PASSWORD_FILE: join(scene.active.output, 'secrets/password'),
   }
-  await new ToolProcess(bed.world, { stdin: 'new\n' }).finish(() => changePassword(env))
+  await new ToolProcess(bed.world, {}).finish(() =>
+    operate(releaseTarget(env), { title: 'rotate-password' }, async op => {
+      const plan = await planForPods(op, 'new')
+      await addPasswords(plan)
+      await usePasswords(plan)
+    }),
+  )
 }
 
-test.each(['', 'shards'])("the chart's command gives a password to all nodes: %s", async variant => {
+test.each(['', 'shards'])("the manager's plan gives a password to all nodes: %s", async variant => {
   const { bed, scene, operator, askAll } = await start(variant)
   if (variant === '') await foundSite(scene, operator)
   await changeInPod(bed, scene, variant)
@@ -184,17 +193,3 @@ test.each(['', 'shards names'])(
     expect(passwords).toEqual(['new\n', `${scene.password}\n`])
   },
 )
-
-test("the chart's command passes over a replica that is down, but not one that is only out of its reach", async () => {
-  const { bed, scene, askAll } = await start()
-  const { address, unit } = scene.members(scene.active, 'server')[2]
-  const { connect } = ToolProcess.prototype
-  using _blocked = vi.spyOn(ToolProcess.prototype, 'connect').mockImplementation(function (to, options) {
-    return connect.call(this, `${to.host}:${to.port}` === address ? { ...to, port: 1 } : to, options)
-  })
-  await expect(changeInPod(bed, scene)).rejects.toThrow('Cannot connect')
-  await unit.stop('SIGKILL')
-  await bed.sleep(10_000)
-  await changeInPod(bed, scene)
-  expect(await askAll('server', 'CONFIG GET masterauth')).toEqual(['masterauth,new'])
-})

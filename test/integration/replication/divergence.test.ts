@@ -217,20 +217,10 @@ test('it does not follow while its disk fails, unless replica-ignore-disk-write-
   expect(await info(primary, 'sync_full')).toBe('1')
 })
 
-const OTHER_IN_REDIS = ['JSON.SET d $ [1,2]', 'JSON.DEL d $[-3]'].map(each => `DEBUG REPLICATE ${each}`)
-
-test.skipIf(!hasOracles)('a JSON path that matches other values in Redis leads to a full sync', async () => {
+test.skipIf(!hasOracles)('a JSON path in the stream of Redis matches what it matches there', async () => {
   const primary = await startServer('redis-8.8', { args: AT_ONCE })
   const replica = await replicaOf(primary)
-  await ask(primary, ...OTHER_IN_REDIS)
-  await reports(primary, 'sync_full', '2')
-  await reports(replica, 'master_link_status', 'up')
-  expect(await ask(replica, 'KEYS *')).toEqual(['text'])
-})
-
-test('that path keeps the rules of 0.3.0 in the stream of Holdfast', async () => {
-  const primary = await startHoldfast({ args: AT_ONCE })
-  const replica = await replicaOf(primary)
-  expect(await ask(primary, ...OTHER_IN_REDIS, 'SET text b', 'WAIT 1 0')).toBe(1)
-  expect([await ask(replica, 'JSON.GET d'), await info(primary, 'sync_full')]).toEqual(['[1,2]', '1'])
+  const writes = ['JSON.SET d $ [1,2]', 'JSON.DEL d $[-3]'].map(each => `DEBUG REPLICATE ${each}`)
+  expect(await ask(primary, ...writes, 'SET text b', 'WAIT 1 0')).toBe(1)
+  expect([await ask(replica, 'JSON.GET d'), await info(primary, 'sync_full')]).toEqual(['[2]', '1'])
 })

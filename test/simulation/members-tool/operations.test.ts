@@ -91,8 +91,10 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
   test('a deployment without an ID is adopted by runs that are interrupted', async () => {
     const it = new Estate(mode, '')
     it.world.run(15_000)
-    it.ask(1, 'SET k v')
+    // With quorum writes it takes none until then.
+    if (mode === 'no') it.ask(1, 'SET k v')
     expect(await byFits(it, () => it.found({ id: 'one' }))).toBeGreaterThan(5)
+    if (mode !== 'no') it.ask(it.primary(), 'SET k v')
     expectWhole(it, 1, 2, 3)
   })
 

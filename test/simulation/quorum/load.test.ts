@@ -112,7 +112,7 @@ test('sentinels and the deadline wait for servers that work on a very large valu
     writer.write(value)
     it.world.run(30)
   }
-  a.pause(800)
+  a.life.work(800)
   writer.write('\r\n')
   it.world.runUntil(() => b.node.replication.link.received > 59 * MB)
   for (const replica of [b, c]) replica.pause(1450)

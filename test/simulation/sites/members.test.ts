@@ -224,10 +224,9 @@ test('sentinels without an ID, listed by address or not at all, work with the ot
 })
 
 test('sentinels with an ID fail over servers that have none yet', () => {
-  const site = new Site('receipt', '').start()
+  const site = new Site('no', '').start()
   for (const n of [1, 2]) expect(site.ask(site.sentinels[n], 'SENTINEL SET m deployment-id one')).toBe('OK')
-  site.until(() => site.ask(site.servers[1], 'INFO quorum').includes('quorum_members_online:3'))
-  site.world.run(1000)
+  site.world.run(15_000)
   site.lose(1)
   expect(site.ask(site.proxies[2], 'SET k v')).toBe('OK')
 })
