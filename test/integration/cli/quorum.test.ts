@@ -64,7 +64,7 @@ test('the mode is refused beside a replica that cannot keep it or without a reco
   const foreign = await startServer('redis', { args })
   await expect.poll(() => ask(servers[0], 'INFO replication'), PATIENCE).toContain('connected_slaves:3')
   expect(await mistake('quorum-writes', 'receipt', target)).toContain(
-    `refuses the mode receipt: quorum writes cannot be promised: the replica ${at(foreign)} is Redis, Valkey`,
+    `refuses the mode receipt: quorum writes cannot be promised: the replica ${at(foreign)} is Redis or Valkey`,
   )
   // Until the sentinel has read the replica's own INFO, it takes it for an announced one, which would be missed.
   const known = async (question: string) => String(await ask(sentinel, `SENTINEL ${question} shop`))
@@ -87,7 +87,7 @@ test('a replica that is refused is told the way, and so is the operator', async 
   const foreign = await startServer('redis', { args: ['--replicaof', '127.0.0.1', `${servers[0].port}`] })
   const { problems } = await until('sync-set-trouble')
   await foreign.kill9()
-  expect(problems[0].message).toContain(`${at(foreign)} is Redis, Valkey`)
+  expect(problems[0].message).toContain(`${at(foreign)} is Redis or Valkey`)
   expect(problems[0].message).toContain(`"holdfast quorum-writes no ${target}" lets it in`)
 })
 
