@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { LongestFirst } from './.ci/sequencer.ts'
 import type { Suite } from './.ci/suites.ts'
 import { inLongSuite, withoutProxy, withoutQuorum, withShards } from './test/differential/proxied.ts'
 
@@ -237,6 +238,7 @@ export const variants: Record<Suite, Projects> = {
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongestFirst },
     projects: [
       ...[plain, ...Object.values(variants)].flatMap(each => [...each.waiting, ...each.computing]),
       // Only inside the cluster of `make kube-test`.

@@ -14,7 +14,7 @@ import { Worker } from 'node:worker_threads'
 import { bundle } from '../bundle/bundle.ts'
 import { stallMs } from '../vitest.config.ts'
 import { changedFiles, TestMap } from './changes.ts'
-import { costliest } from './costs.ts'
+import { costliest, recordCosts } from './costs.ts'
 import { flagsOf, type Pass, passesOf, passesOver } from './passes.ts'
 import { SUITES, type Suite, suiteOf } from './suites.ts'
 import { type Place, Supervisor } from './supervise.ts'
@@ -130,6 +130,7 @@ await Promise.all([
 
 const { passed, skipped, failures, costs } = supervisor
 console.log(`\n${costliest(costs)}\n`)
+if (process.env.RECORD === 'yes' && (suite === 'short' || suite === 'long')) recordCosts(suite, costs)
 for (const failure of failures) console.log(failure)
 for (const test of skipped)
   console.log(`SKIPPED${process.env.CI ? ', which is a failure in CI:' : ''} ${test}`)

@@ -1,6 +1,6 @@
 /**
  * What a change of each value does to a release that runs. The README's table of values shows the class, and
- * test/integration/helm/classes.long.test.ts checks it by changing the value to its sample.
+ * test/integration/helm/classes.release.test.ts checks it by changing the value to its sample.
  *
  *     live      no server or sentinel is replaced; proxies and the manager may be
  *     rolling   Kubernetes replaces the servers or the sentinels, one by one

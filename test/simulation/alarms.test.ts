@@ -87,7 +87,9 @@ withRepeats(
   expect(await it.news()).toEqual(['ended host-down 10.0.1.2'])
 })
 
-test('a dead host of a cluster is one alarm too, and its drain and its replacement are none', async () => {
+test('a dead host of a cluster is one alarm too, and its drain and its replacement are none', {
+  tags: 'release',
+}, async () => {
   using it = new Hosts(1)
   for (let i = 0; i < 3; i++) await it.addHost(false)
   const printed = await it.install(it.hosts, it.hosts, '--shards', '3')

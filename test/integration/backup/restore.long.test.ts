@@ -87,7 +87,9 @@ test('a merge after an interrupted undo does not take half a value for a newer o
   expect(await digestOf(server)).toBe(digest)
 })
 
-test('FLUSHALL typed twice is undone after two wrong restores, and so is that undo', async () => {
+test('FLUSHALL typed twice is undone after two wrong restores, and so is that undo', {
+  tags: 'release',
+}, async () => {
   const server = await archiving()
   await ask(server, 'SET early 1')
   const early = await archived(server)

@@ -42,7 +42,7 @@ describe('with sentinels', () => {
   })
   afterAll(() => appliance.stop())
 
-  test('the tools need no arguments', async () => {
+  test('the tools need no arguments', { tags: 'release' }, async () => {
     await succeeds('cli SET k v', 'events', 'members', 'config get maxmemory', 'user list', 'verify')
     await succeeds('backup pod.rdb', 'restore pod.rdb --replace', 'backups', 'failover --dry-run')
     await succeeds('cli FLUSHALL', 'restore --before-flush')
@@ -112,7 +112,7 @@ describe('with sentinels', () => {
   })
 })
 
-test('in a cluster the tools need no node', async () => {
+test('in a cluster the tools need no node', { tags: 'release' }, async () => {
   await using cluster = await startAppliance({ shards: 2, replicas: 1, password: 'secret' })
   env = { ...POD, HOLDFAST_CLUSTER_SERVICE: at(cluster.servers[0]!) }
   await succeeds('cli SET a 1', 'cli SET b 1', 'cluster rebalance', 'verify', 'events', 'drill --no-handover')

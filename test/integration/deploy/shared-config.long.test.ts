@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { freePorts } from '../../support/free-port.ts'
-import { withRepeats } from '../../support/suite.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
 import { untilHealthy, up } from './running-up.ts'
 
@@ -175,7 +174,7 @@ async function useToolsWithTls(data: string, shards = 0): Promise<void> {
   expect(await mistake('cli', '-p', port, 'ping')).toContain('TLS')
 }
 
-describe('with TLS, the tools find everything by the directory', () => {
-  withRepeats(test, [1], [2])('of a cluster with %i shards', n => useToolsWithTls(`cluster-${n}`, n))
-  test('with sentinels', { tags: 'release' }, () => useToolsWithTls('sentinels'))
+describe('with TLS, the tools find everything by the directory', { tags: 'release' }, () => {
+  test.each([1, 2])('of a cluster with %i shards', n => useToolsWithTls(`cluster-${n}`, n))
+  test('with sentinels', () => useToolsWithTls('sentinels'))
 })

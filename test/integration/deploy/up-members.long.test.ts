@@ -148,9 +148,9 @@ async function expectAdoption(data: string, commit: string, flags: unknown[], po
 }
 
 test('a directory of 0.7.0 opens', () => expectAdoption('0.7.0', LAST, PORTS, ALL))
-test('a directory of 0.4.0 is adopted', () => expectAdoption('0.4.0', '44e9611d', PORTS, ALL))
 
 test.each([
+  ['0.4.0', '44e9611d', PORTS, ALL],
   ['0.3.0', '039cc481', [...PORTS.slice(0, 4), '--quorum-writes', 'no'], ALL],
   ['0.4.0-shards', '44e9611d', ['--port', port, '--shards', 1, '--bus-port', otherPort], three(port)],
 ])('a directory of %s is adopted', { tags: 'release' }, expectAdoption)

@@ -287,7 +287,7 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
 
 describe('a release keeps its modes', () => {
   describe('of 0.7.0', () => testKeeping({}, 'receipt proxy', OLD))
-  describe('of this chart', () => testKeeping({}, 'receipt proxy', NEW))
+  describe('of this chart', { tags: 'release' }, () => testKeeping({}, 'receipt proxy', NEW))
   describe('of this chart with neither', { tags: 'release' }, () => testKeeping(NEITHER, 'no', NEW))
 })
 

@@ -30,7 +30,11 @@ test(
   'from git: holdfast up replaces a dead primary, holdfast down stops it, and it keeps its ports',
   async ({ onTestFinished }) => {
     const { cwd, options, here } = await project('from-git', 11)
-    const install = start('npm', ['install', '--no-audit', '--no-fund', `git+file://${await repository()}`], options)
+    const install = start(
+      'npm',
+      ['install', '--no-audit', '--no-fund', `git+file://${await repository()}`],
+      options,
+    )
     const { code, stderr } = await install.ended
     expect(code, stderr).toBe(0)
     expect(stderr).not.toMatch(/scripts/)

@@ -156,7 +156,9 @@ test('an appliance hands over, replaces a dead and a hanging primary, and takes 
   expect(await redis.get('key')).toBe('value')
 })
 
-test('an appliance that cannot fail over says so, and comes back with its data', async () => {
+test('an appliance that cannot fail over says so, and comes back with its data', {
+  tags: 'release',
+}, async () => {
   await using appliance = await startAppliance({ replicas: 1, sentinels: 1 })
   const [primary, replica] = appliance.servers
   await ask(primary.url, 'SET', 'key', 'value')

@@ -58,7 +58,9 @@ test('memory to free does not wait behind a save: another thread takes it', asyn
   expect(await save.ended).toBeNull()
 })
 
-test('a thread prepares once when a large arena has stopped growing; a save may interrupt that', async () => {
+test('a thread prepares once when a large arena has stopped growing; a save may interrupt that', {
+  tags: 'release',
+}, async () => {
   await killThreads()
   const pool = new ChunkPool()
   const grow = () => pool.take(32 * 1024 * 1024)

@@ -1,6 +1,6 @@
 /*
  * Tries the claims of holdings.ts in a failover. Scripts, subscriptions and tracking have their own scenarios.
- * Simulated servers share a hash seed, so test/integration/server/cursors.test.ts has the scans of processes.
+ * Simulated servers share a hash seed, so test/integration/server/cursors.release.test.ts has the scans of processes.
  */
 
 import { describe, expect, test } from 'vitest'

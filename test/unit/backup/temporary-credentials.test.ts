@@ -34,7 +34,10 @@ describe.each(['web-identity', 'pod-identity'])('%s', auth => {
     const elements = Object.entries({ ...fields, SessionToken: `session-${count}` })
     const element = (name: string, text: string) => `<${name}>${text}</${name}>`
     const credentials = element('Credentials', elements.map(([name, text]) => element(name, text)).join(''))
-    return element('AssumeRoleWithWebIdentityResponse', element('AssumeRoleWithWebIdentityResult', credentials))
+    return element(
+      'AssumeRoleWithWebIdentityResponse',
+      element('AssumeRoleWithWebIdentityResult', credentials),
+    )
   }
 
   test('the store and Amazon are reached through http_proxy, and the agent of the pod is not', async () => {

@@ -1,4 +1,4 @@
-/* What `holdfast import` does not do to the users and settings of a Holdfast. to-shards.long.test.ts has the rest. */
+/* What `holdfast import` does not do to the users and settings of a Holdfast. to-shards.release.test.ts has the rest. */
 import { expect, test } from 'vitest'
 import { startServer } from '../../../support/servers.ts'
 import { ask, at, holdfast } from '../tool.ts'
