@@ -76,7 +76,7 @@ const ofSockets = [
   'test/differential/protocol.test.ts',
 ]
 /** Node's event loop also has to carry writes through the URL and a failover. */
-const inNodeLoop = [...ofSockets, 'test/integration/proxy/proxy.long.test.ts']
+const ofProxy = ['test/integration/proxy/proxy.long.test.ts']
 
 /**
  * Node itself loads all modules but the files of tests, and keeps what it has compiled for the next process.
@@ -190,7 +190,7 @@ export const variants: Record<Suite, Projects> = {
   long: {
     waiting: [
       withProcesses('threaded', { include: ofSockets, env: { IO_THREADS: '3' } }),
-      withProcesses('node-loop', { include: inNodeLoop, env: { HOLDFAST_EVENT_LOOP: '0' } }),
+      withProcesses('node-loop', { include: ofSockets, env: { HOLDFAST_EVENT_LOOP: '0' } }),
       withProcesses('proxied', { include: inLongSuite, exclude: withoutQuorum, env: { PROXY: 'quorum' } }),
       withProcesses('proxied-async', {
         include: inLongSuite.filter(file => withoutQuorum.includes(file)),
@@ -201,6 +201,7 @@ export const variants: Record<Suite, Projects> = {
   },
   release: {
     waiting: [
+      withProcesses('proxy-node-loop', { include: ofProxy, env: { HOLDFAST_EVENT_LOOP: '0' } }),
       withProcesses('threaded-node-loop', {
         include: ofSockets,
         env: { IO_THREADS: '3', HOLDFAST_EVENT_LOOP: '0' },

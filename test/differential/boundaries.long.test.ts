@@ -2,6 +2,7 @@
  * Data around the boundaries of all encodings goes to each peer and comes from it: as payloads, in the log,
  * in a file and by a full sync. The receiver must read every element, because peers load what they crash at.
  */
+
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
@@ -10,6 +11,7 @@ import { hasOracles, oracles } from '../support/oracles.ts'
 import { plain } from '../support/reply.ts'
 import { type Maker, stopAll } from '../support/server-process.ts'
 import { type ServerProcess, startHoldfast, startServer } from '../support/servers.ts'
+import { withRepeats } from '../support/suite.ts'
 import { boundaryData } from './boundary-data.ts'
 import { send } from './peer-data.ts'
 
@@ -126,7 +128,11 @@ async function expectToTravel(from: ServerProcess, to: ServerProcess): Promise<v
 describe.skipIf(!hasOracles)('boundaries', () => {
   beforeEach(stopAll)
 
-  test.each(['redis', ...oracles] as const)('every type goes to %s and comes from it', async maker => {
+  withRepeats(
+    test,
+    ['valkey-9.1'],
+    ['redis', 'redis-8.8'],
+  )('every type goes to %s and comes from it', async maker => {
     const ours = await startHoldfast({ args: [...args, '--rdb-dialect', DIALECTS[maker]] })
     const peer = await startServer(maker, { args })
     for (const limits of ['usual', 'roomy'] as const) {

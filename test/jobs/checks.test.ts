@@ -105,7 +105,7 @@ const HARMS: [rule: string, message: string, harm: Job][] = [
   ],
 ]
 
-test.each(HARMS)('the rule "%s" fails with: %s', async (rule, message, harm) => {
+test.each(HARMS)('the rule "%s" fails with: %s', { tags: 'release' }, async (rule, message, harm) => {
   const { violation } = await simulate(planFrom(1, 'verify'), { verify: harm })
   expect([violation?.rule, violation?.message]).toEqual([rule, expect.stringContaining(message)])
 })

@@ -83,7 +83,7 @@ test('a proxy shows that is drained, dead or full, hangs, or has an old password
   client.close()
 })
 
-test('the tools find a cluster at its URL while a shard is down', async () => {
+test('the tools find a cluster at its URL while a shard is down', { tags: 'release' }, async () => {
   const { bed, scene, proxies, tool } = await start()
   const [lost] = await scene.primaries()
   const { myself } = lost.unit.machine.node.cluster.topology
@@ -105,7 +105,9 @@ test('the tools find a cluster at its URL while a shard is down', async () => {
   expect(await tool(`backup ${bed.directory}/all.rdb URL`)).toContain(lost.address)
 })
 
-test('a shard that is removed waits for a proxy that has lost it with a write in flight', async () => {
+test('a shard that is removed waits for a proxy that has lost it with a write in flight', {
+  tags: 'release',
+}, async () => {
   const { bed, scene, proxies, tool } = await start()
   const [{ address, host, unit }] = await scene.primaries()
   const { topology } = unit.machine.node.cluster
@@ -127,7 +129,9 @@ test('a shard that is removed waits for a proxy that has lost it with a write in
   await checkData(scene)
 })
 
-test('doctor says when many requests wait for the order of their connection', async () => {
+test('doctor says when many requests wait for the order of their connection', {
+  tags: 'release',
+}, async () => {
   const { bed, scene, proxies, tool } = await start()
   expect(await tool('doctor URL')).not.toContain('pipeline-order')
   const client = scene.connect(proxies[0])

@@ -118,7 +118,7 @@ test('a dead host of a cluster is one alarm too, and its drain and its replaceme
   expect((await it.news(20_000)).filter(each => each !== 'job members replace')).toEqual([])
 })
 
-test('a host that was cut off brings no alarms back', async () => {
+test('a host that was cut off brings no alarms back', { tags: 'release' }, async () => {
   using it = await Hosts.founded()
   const { receiver } = it.world
   it.world.receiver = (host, body, answer) =>
@@ -130,7 +130,9 @@ test('a host that was cut off brings no alarms back', async () => {
   expect(await it.news(2 * ALL_MS)).toEqual(['ended host-down 10.0.3.2'])
 })
 
-test('a dead host hides no other fault, and what stays down after it is told', async () => {
+test('a dead host hides no other fault, and what stays down after it is told', {
+  tags: 'release',
+}, async () => {
   using it = await Hosts.founded()
   await kill(it.hosts[2])
   it.client(it.hosts[0]).ask('CONFIG SET maxmemory 1')
@@ -147,7 +149,7 @@ test('a dead host hides no other fault, and what stays down after it is told', a
   expect((await it.news()).join()).toMatch(/critical (primary-down|no-leader)/)
 })
 
-test('each job is one message with all its steps', async () => {
+test('each job is one message with all its steps', { tags: 'release' }, async () => {
   using it = await Hosts.founded()
   it.env.HOLDFAST_NEW_PASSWORD = 'a-new-password-of-some-length'
   for (const line of ['failover', 'config set maxmemory 1gb', 'rotate-password', 'rotate-password --finish'])
@@ -165,7 +167,9 @@ test('each job is one message with all its steps', async () => {
   expect(sent).toEqual(expect.arrayContaining([users[0].id, users.at(-1).id]))
 })
 
-test('a drained host may be away, and neither that nor a job excuses another', async () => {
+test('a drained host may be away, and neither that nor a job excuses another', {
+  tags: 'release',
+}, async () => {
   using it = await Hosts.founded()
   const alarms = async () => (await it.news()).filter(each => !/^(member|job) /.test(each))
   await it.must('members drain 10.0.3.2')
@@ -182,7 +186,7 @@ test('a drained host may be away, and neither that nor a job excuses another', a
 test.each([
   ['itself', 0],
   ['a former primary', 2],
-])('a new host whose files name %s only waits', async (_, place) => {
+])('a new host whose files name %s only waits', { tags: 'release' }, async (_, place) => {
   using it = await Hosts.founded()
   await it.must('failover')
   await it.news(15_000)
@@ -196,7 +200,7 @@ test.each([
   expect(await it.news(40_000)).toEqual(['job members replace'])
 })
 
-test('the alarms of a dead host end when it is replaced', async () => {
+test('the alarms of a dead host end when it is replaced', { tags: 'release' }, async () => {
   using it = await Hosts.founded()
   it.client(it.hosts[2]).ask('CLIENT PAUSE 600000')
   expect(await it.news(20_000)).toContain('warning paused 10.0.3.2:6379')
@@ -210,7 +214,9 @@ test('the alarms of a dead host end when it is replaced', async () => {
   )
 })
 
-test('a webhook that fails is a condition, and one that is slow gets each event once', async () => {
+test('a webhook that fails is a condition, and one that is slow gets each event once', {
+  tags: 'release',
+}, async () => {
   using it = await Hosts.founded()
   const { receiver } = it.world
   const client = it.client(it.hosts[0])
@@ -243,7 +249,9 @@ test('a test tells whether the receiver has taken it', async () => {
 const onNodes = (...names: string[]) =>
   Object.fromEntries(names.map((name, at) => [`10.0.${at + 1}.2`, name]))
 
-test('pods on one node are an alarm until they have moved, and a dead node is remembered', async () => {
+test('pods on one node are an alarm until they have moved, and a dead node is remembered', {
+  tags: 'release',
+}, async () => {
   using it = await Hosts.founded(onNodes('a', 'a', 'a'))
   const alarms = async () => (await it.news()).filter(each => !each.startsWith('member '))
   const { code, stdout } = await it.run('status')
@@ -273,7 +281,7 @@ test('pods on one node are an alarm until they have moved, and a dead node is re
   expect((await it.run('status')).stdout).toContain('no other host, with c down')
 })
 
-test('two of three hosts in one zone are an alarm until one has moved', async () => {
+test('two of three hosts in one zone are an alarm until one has moved', { tags: 'release' }, async () => {
   using it = await Hosts.founded(undefined, onNodes('x', 'y', 'y'))
   const alarms = async () => (await it.news()).filter(each => each.includes('zone'))
   expect((await it.run('status')).stdout).toMatch(/any one host\nwarning: The loss of the zone y would leave/)
@@ -285,7 +293,7 @@ test('two of three hosts in one zone are an alarm until one has moved', async ()
   expect((await it.run('status')).stdout).toContain('Any one zone can fail: x, y, z.')
 })
 
-test('a cluster knows which pods share a node, and the node of dead ones', async () => {
+test('a cluster knows which pods share a node, and the node of dead ones', { tags: 'release' }, async () => {
   using it = new Hosts(1)
   it.world.machines = onNodes('a', 'b', 'b')
   for (let i = 0; i < 3; i++) await it.addHost(false)
@@ -299,7 +307,9 @@ test('a cluster knows which pods share a node, and the node of dead ones', async
   expect(await status()).toMatch(/no other host, with a down.*The host a is down/s)
 })
 
-test('hosts that all return empty are a critical alarm, until they are founded again', async () => {
+test('hosts that all return empty are a critical alarm, until they are founded again', {
+  tags: 'release',
+}, async () => {
   using it = await Hosts.founded()
   const alarms = async (ms: number) => (await it.news(ms)).filter(each => !/^(member|job) /.test(each))
   for (const host of it.hosts) await host.losePower()
@@ -312,7 +322,7 @@ test('hosts that all return empty are a critical alarm, until they are founded a
   expect(await alarms(30_000)).toEqual(['ended not-founded'])
 })
 
-test('nobody ends the alarm of a later release', async () => {
+test('nobody ends the alarm of a later release', { tags: 'release' }, async () => {
   using it = await Hosts.founded()
   const client = it.client(it.hosts[0], 26379)
   const { deployment, entries } = JSON.parse(/{.*}/.exec(client.ask('SENTINEL EVENTS mymaster'))[0])

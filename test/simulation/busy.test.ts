@@ -151,7 +151,9 @@ const STAGES: [string, Begin][] = [
 ]
 
 function testStage(_: string, begin: Begin): void {
-  test('a long write, read and SAVE are answered, and so is everybody who has waited', () => {
+  test('a long write, read and SAVE are answered, and so is everybody who has waited', {
+    tags: 'release',
+  }, () => {
     const stage = begin()
     const { world, primary, replicas, servers, tag } = stage
     const start = world.trace.length
@@ -176,9 +178,11 @@ function testStage(_: string, begin: Begin): void {
     expect(disturbance(world.trace.slice(start), servers)).toBe(null)
   })
 
-  test('min-replicas-max-lag, repl-timeout and timeout stand still', () => expectNoTimeout(begin()))
+  test('min-replicas-max-lag, repl-timeout and timeout stand still', { tags: 'release' }, () =>
+    expectNoTimeout(begin()),
+  )
 
-  test('a change of the shared settings waits for a busy primary', () => {
+  test('a change of the shared settings waits for a busy primary', { tags: 'release' }, () => {
     const stage = begin('shared-config yes', 'busy-limit 30000')
     send(stage, stage.primary, `LLEN ${longKey(stage.tag, 20_000)}`)
     stage.world.run(100)
@@ -196,18 +200,22 @@ function testStage(_: string, begin: Begin): void {
         for (const host of hosts) world.network.cut(primary.host, host)
       },
     ],
-  ])('a primary that %s in a long command is replaced as soon as an idle one', (_, strike) => {
-    const [idle, busy] = [begin(), begin()]
-    send(busy, busy.primary, `LLEN ${longKey(busy.tag, LONG_MS)}`)
-    busy.world.run(3 * TIMEOUT_MS)
-    strike(idle)
-    strike(busy)
-    const usualMs = msUntilReplaced(idle)
-    const ms = msUntilReplaced(busy)
-    expect(ms).toBeGreaterThan(TIMEOUT_MS / 2)
-    // A tick of the bus.
-    expect(ms).toBeLessThan(usualMs + 100)
-  })
+  ])(
+    'a primary that %s in a long command is replaced as soon as an idle one',
+    { tags: 'release' },
+    (_, strike) => {
+      const [idle, busy] = [begin(), begin()]
+      send(busy, busy.primary, `LLEN ${longKey(busy.tag, LONG_MS)}`)
+      busy.world.run(3 * TIMEOUT_MS)
+      strike(idle)
+      strike(busy)
+      const usualMs = msUntilReplaced(idle)
+      const ms = msUntilReplaced(busy)
+      expect(ms).toBeGreaterThan(TIMEOUT_MS / 2)
+      // A tick of the bus.
+      expect(ms).toBeLessThan(usualMs + 100)
+    },
+  )
 
   test('the verdict names the servers that are busy, and takes none for lost', () => {
     const stage = begin()

@@ -136,7 +136,7 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
       return servers.findIndex(leads)
     }
 
-    test('the replica that is ready is elected', () => {
+    test('the replica that is ready is elected', { tags: 'release' }, () => {
       expect([elected([1]), elected([2])]).toEqual([2, 1])
     })
 

@@ -105,8 +105,8 @@ test('FLUSHALL typed twice is undone after two wrong restores, and so is that un
 
 withRepeats(
   test,
-  ['--before-flush', '--at latest --replace', '--from STORE --replace'],
-  ['--before-flush --replace', '--at 0s-ago --replace'],
+  ['--before-flush'],
+  ['--at latest --replace', '--from STORE --replace', '--before-flush --replace', '--at 0s-ago --replace'],
 )('an interrupted restore %s is typed again', async line => {
   const store = newStore()
   const server = await archiving('', store)
@@ -227,7 +227,9 @@ test('the indexes of a cluster outlast the second undo of the flush of one shard
   for (const node of nodes) expect(await ask(node, 'FT._LIST')).toContain('i')
 })
 
-test('keys that do not fit change nothing, whatever the policy and the server', async () => {
+test('keys that do not fit change nothing, whatever the policy and the server', {
+  tags: 'release',
+}, async () => {
   const source = await startHoldfast()
   await ask(source, lua(30_000, "'SET', i, string.rep('x', 1000)"), 'SAVE')
   const file = join(source.directory, 'dump.rdb')
@@ -267,7 +269,7 @@ async function expectMemoryKnown(call: string): Promise<void> {
 test.each([
   "'SET', i, string.rep('x', 20), 'EX', 9000",
   "'HSET', 'indexed:' .. i, 't', 'word' .. i % 5000 .. ' and ' .. i % 77, 'n', i",
-])('the memory of %s is known within 5 percent', expectMemoryKnown)
+])('the memory of %s is known within 5 percent', { tags: 'release' }, expectMemoryKnown)
 
 test.each(["'HSET', 'a-long-name-of-a-key:' .. i, 'f', i", "'ZADD', i % 9, i, i"])(
   'the memory of %s is known within 5 percent',
@@ -275,21 +277,21 @@ test.each(["'HSET', 'a-long-name-of-a-key:' .. i, 'f', i", "'ZADD', i % 9, i, i"
   expectMemoryKnown,
 )
 
-withRepeats(
-  test,
-  ['noeviction'],
-  ['allkeys-lru'],
-)('a server that was full under %s undoes its flush, twice', async policy => {
-  const server = await archiving(`maxmemory-policy ${policy}`)
-  await ask(server, lua(40_000, "'SET', i, string.rep('x', 100)"), lua(10_000, "'HSET', 'h' .. i, 'f', i"))
-  await archived(server)
-  const info = await ask(server, 'INFO memory')
-  const [used, uncounted] = [/used_memory:(\d+)/, /for_evict:(\d+)/].map(form => Number(form.exec(info)[1]))
-  await ask(server, 'MULTI', `CONFIG SET maxmemory ${used - uncounted - 1000}`, 'FLUSHDB', 'EXEC')
-  expect((await restore(server, '--before-flush')).out).toContain('Restored 50,000 keys')
-  await restore(server, '--before-flush', '--merge')
-  await restore(server, '--before-flush', '--replace')
-  expect(Number(await ask(server, 'DBSIZE'))).toBeGreaterThanOrEqual(
-    policy === 'noeviction' ? 50_000 : 48_000,
-  )
-})
+test.each(['noeviction', 'allkeys-lru'])(
+  'a server that was full under %s undoes its flush, twice',
+  { tags: 'release' },
+  async policy => {
+    const server = await archiving(`maxmemory-policy ${policy}`)
+    await ask(server, lua(40_000, "'SET', i, string.rep('x', 100)"), lua(10_000, "'HSET', 'h' .. i, 'f', i"))
+    await archived(server)
+    const info = await ask(server, 'INFO memory')
+    const [used, uncounted] = [/used_memory:(\d+)/, /for_evict:(\d+)/].map(form => Number(form.exec(info)[1]))
+    await ask(server, 'MULTI', `CONFIG SET maxmemory ${used - uncounted - 1000}`, 'FLUSHDB', 'EXEC')
+    expect((await restore(server, '--before-flush')).out).toContain('Restored 50,000 keys')
+    await restore(server, '--before-flush', '--merge')
+    await restore(server, '--before-flush', '--replace')
+    expect(Number(await ask(server, 'DBSIZE'))).toBeGreaterThanOrEqual(
+      policy === 'noeviction' ? 50_000 : 48_000,
+    )
+  },
+)

@@ -15,7 +15,7 @@ function named(said: () => Promise<unknown> | string, about: string): Promise<st
   return vi.waitUntil(find, PATIENCE)
 }
 
-test.concurrent('a shard comes back without its files', async () => {
+test.concurrent('a shard comes back without its files', { tags: 'release' }, async () => {
   const args = ['--quorum-writes', 'receipt', '--appendonly', 'yes']
   const nodes = await Promise.all(Array.from({ length: 6 }, () => ClusterServer.start('holdfast', args)))
   const [kept, lost] = nodes

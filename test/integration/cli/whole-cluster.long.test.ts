@@ -2,7 +2,7 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
-import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startAppliance, startServer } from '../../../cli/library/index.ts'
 import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { at, directory, holdfast, launch, mistake } from './tool.ts'
@@ -50,7 +50,7 @@ async function succeeds(...words: (string | number)[]): Promise<string> {
 
 let saved: Record<string, unknown>
 
-test('--replace makes a cluster or a server equal to the backup of a cluster', async () => {
+beforeAll(async () => {
   for (const db of DATABASES) {
     const redis = connect(cluster.url, db)
     await Promise.all(Array.from({ length: 30 }, (_, n) => redis.set(`key:${n}`, `${db} ${n}`)))
@@ -59,9 +59,12 @@ test('--replace makes a cluster or a server equal to the backup of a cluster', a
   await connect(cluster.url).call('FUNCTION', 'LOAD', LIBRARY)
   await connect(cluster.url).call('FT.CREATE', 'docs', 'PREFIX', 1, 'doc:', 'SCHEMA', 'name', 'TEXT')
   saved = await contentsOf(cluster.url)
+  await succeeds('backup', 'monday.rdb', cluster.url)
+})
+
+test('--replace makes a cluster or a server equal to the backup of a cluster', async () => {
   const scan = ['cli', '-c', '-p', cluster.servers[0]!.port, '-n', 1, '--scan', '--pattern', 'doc:*']
   expect(await succeeds(...scan)).toBe('doc:1\n')
-  await succeeds('backup', 'monday.rdb', cluster.url)
   expect(await succeeds('check-rdb', 'monday.rdb')).toMatch(/124 keys read.*1 function library.*3 parts/s)
   for (const { url } of [cluster, single]) {
     await spoil(url)
@@ -71,7 +74,9 @@ test('--replace makes a cluster or a server equal to the backup of a cluster', a
   }
 })
 
-test('a missing, foreign or damaged part is refused before anything is deleted', async () => {
+test('a missing, foreign or damaged part is refused before anything is deleted', {
+  tags: 'release',
+}, async () => {
   await spoil(cluster.url)
   const present = await contentsOf(cluster.url)
   await succeeds('backup', 'tuesday.rdb', node)
@@ -92,7 +97,9 @@ test('a missing, foreign or damaged part is refused before anything is deleted',
   expect(await contentsOf(cluster.url)).toEqual({ ...present, ...saved })
 })
 
-test('an import takes the databases into a cluster, and out of it while they change', async () => {
+test('an import takes the databases into a cluster, and out of it while they change', {
+  tags: 'release',
+}, async () => {
   await succeeds('import', single.url, cluster.url, '--replace')
   expect(await contentsOf(cluster.url)).toEqual(saved)
   await spoil(single.url)
@@ -107,7 +114,9 @@ test('an import takes the databases into a cluster, and out of it while they cha
   expect(await contentsOf(single.url)).toEqual(saved)
 })
 
-test('rebalance --by memory leaves a large database where it is, and makes room for it', async () => {
+test('rebalance --by memory leaves a large database where it is, and makes room for it', {
+  tags: 'release',
+}, async () => {
   const [redis, large] = [connect(cluster.url), connect(cluster.url, 1)]
   const names = Array.from({ length: 900 }, (_, n) => `filler:${n}`)
   await Promise.all(names.map(name => redis.set(name, 'x'.repeat(1000))))
@@ -125,7 +134,9 @@ test('rebalance --by memory leaves a large database where it is, and makes room 
   expect(await contentsOf(cluster.url)).toEqual(saved)
 })
 
-test('the continuous backups undo the flush of a database, and restore it after its slot has moved', async () => {
+test('the continuous backups undo the flush of a database, and restore it after its slot has moved', {
+  tags: 'release',
+}, async () => {
   await connect(cluster.url, 4).flushdb()
   await connect(cluster.url, 4).set('stray', 1)
   await succeeds('restore', node, '--before-flush', '--replace')

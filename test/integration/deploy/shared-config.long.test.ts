@@ -74,7 +74,7 @@ test('the same line takes nothing back, and a new one evicts nothing', async () 
   expect((await holdfast('status', '--data', 'again')).out).toMatch(/primary .* 1 key.*quorum writes fsync/s)
 })
 
-test('one flag gives JSON logs to servers, sentinels and the proxy', async () => {
+test('one flag gives JSON logs to servers, sentinels and the proxy', { tags: 'release' }, async () => {
   await up('json', ['-p', await freePorts(3), '-s', await freePorts(3), '--set', 'log-format=json', ...QUICK])
   for (const node of ['server-1', 'sentinel-1', 'proxy']) {
     const [first] = readFileSync(join(directory, 'json', node, 'log'), 'utf8').split('\n')

@@ -114,7 +114,7 @@ function testChanges(mode: string): void {
   })
 }
 
-describe('with quorum-writes receipt', () => testChanges('receipt'))
+describe('with quorum-writes receipt', { tags: 'release' }, () => testChanges('receipt'))
 describe('with quorum-writes no', { tags: 'release' }, () => testChanges('no'))
 
 const LAST = 'e5657b6e'

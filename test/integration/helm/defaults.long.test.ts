@@ -118,7 +118,7 @@ describe('a new release', () => {
     [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
   ]
 
-  test.each(sets)('with %j gets: %s', async (values, wanted, note) => {
+  test.each(sets)('with %j gets: %s', { tags: 'release' }, async (values, wanted, note) => {
     expect(await install(values)).toContain(note)
     expect(modes()).toBe(wanted)
   })
@@ -174,6 +174,7 @@ describe('a new release', () => {
 
 test.each<Values>([{}, { 'cluster.enabled': true, 'tls.enabled': true, 'backup.to': 's3://bucket/shop' }])(
   'with %j, no change of the route replaces a pod or changes a Secret',
+  { tags: 'release' },
   async values => {
     const secrets = () =>
       ['auth', 'tls', 'bus', 'binding'].map(name => textsOf(api.objects, `holdfast-${name}`))
@@ -368,7 +369,7 @@ test('a running cluster gets the proxy only when it asks, and then keeps it and 
   expect(find(api.objects, 'Deployment', 'holdfast-proxy').spec.template.spec).toMatchObject({ nodeSelector })
 })
 
-test('no other value switches a mode on or off', async () => {
+test('no other value switches a mode on or off', { tags: 'release' }, async () => {
   await install()
   await expect(upgrade({ 'server.replicas': 2 })).rejects.toThrow('until you set server.quorumWrites=no')
   await expect(upgrade({ 'proxy.port': 9379 })).rejects.toThrow('until you set proxy.enabled=false')

@@ -157,6 +157,7 @@ function addNode(directory: string): void {
 
 test(
   'its steps make a server and a sentinel that run where nothing else is, on a root they cannot write to',
+  { tags: 'release' },
   async () => {
     const directory = build()
     const holdfast = execFileSync(join(directory, 'app/bin/holdfast'), ['--version'], { env: { PATH } })

@@ -137,7 +137,9 @@ test('a release is founded once, scales, and begins empty again only without its
   await expectWrite('second')
 })
 
-test('a sentinel that is left alone by a scale-down replaces a primary that is down', async () => {
+test('a sentinel that is left alone by a scale-down replaces a primary that is down', {
+  tags: 'release',
+}, async () => {
   // No failover is under way when the sentinels end.
   pods.configure({ 'sentinel.downAfterMilliseconds': 600_000 })
   pods.list([0, 1], [5, 6, 7])
@@ -180,7 +182,9 @@ test('without a mark, as with Compose, the sentinels remember the founding', asy
   await expectWrite('second')
 })
 
-test('a cache keeps its data while a copy is left, and otherwise comes back by itself', async () => {
+test('a cache keeps its data while a copy is left, and otherwise comes back by itself', {
+  tags: 'release',
+}, async () => {
   await startApi()
   pods.env.HOLDFAST_EPHEMERAL = 'yes'
   pods.configure({ 'sentinel.replicas': 1 })

@@ -191,7 +191,7 @@ test('with quorum writes a write outlasts its primary, and an appliance without 
 })
 
 test('a cluster hands a shard over and replaces each primary, and a subscriber at its URL misses nothing', {
-  tags: 'long',
+  tags: 'release',
 }, async () => {
   const spanning = { ...config, 'cross-shard-writes': true }
   await using cluster = await startAppliance({

@@ -76,7 +76,7 @@ test('a daemon reads stdin and outlives the command', async () => {
   expect(await ask(port, 'CONFIG', 'GET', 'dbfilename')).toEqual(['dbfilename', 'a b*.rdb'])
 })
 
-test('every subcommand has --help and --version', async () => {
+test('every subcommand has --help and --version', { tags: 'release' }, async () => {
   const help = await outputOf(holdfast, ['--help'])
   const names = [...help.matchAll(/^ {2}(?!help)([a-z][\w-]*) /gm)].map(found => found[1])
   expect(names).toEqual(expect.arrayContaining(['up', 'down', 'server', 'sentinel']))

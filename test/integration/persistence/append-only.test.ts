@@ -316,7 +316,9 @@ describe('replicas', () => {
     expect(await digest(replica)).toBe(after)
   })
 
-  test('that end in order go on from their files; where another server has written since, they do not', async () => {
+  test('that end in order go on from their files; where another server has written since, they do not', {
+    tags: 'release',
+  }, async () => {
     const args = [...ON, '--appendfsync', 'always', '--repl-diskless-sync-delay', '0']
     const primary = await startHoldfast({ args: [...args, '--appendfsync', 'no'] })
     const follow = ['--replicaof', `127.0.0.1 ${primary.port}`]

@@ -80,7 +80,7 @@ test('a thread prepares once when a large arena has stopped growing; a save may 
   expect(threads.at(-1)).toBe(thread)
 })
 
-test('one that is given up leaves no file, and the data to the next one', async () => {
+test('one that is given up leaves no file, and the data to the next one', { tags: 'release' }, async () => {
   const save = storm.begin('given-up')
   await storm.during(save, () => save.image.found > 500)
   save.image.stop()
@@ -89,11 +89,15 @@ test('one that is given up leaves no file, and the data to the next one', async 
   expect(readdirSync(directory)).toEqual(['whole'])
 })
 
-test.each(Object.keys(FAULTS) as Fault[])('a %s fails a save, and harms nothing', async fault => {
-  expect(await storm.fail(fault)).toBeNull()
-  expect(await storm.save()).toBeNull()
-  expect(readdirSync(directory)).toEqual(['whole'])
-})
+test.each(Object.keys(FAULTS) as Fault[])(
+  'a %s fails a save, and harms nothing',
+  { tags: 'release' },
+  async fault => {
+    expect(await storm.fail(fault)).toBeNull()
+    expect(await storm.save()).toBeNull()
+    expect(readdirSync(directory)).toEqual(['whole'])
+  },
+)
 
 test('one that the disk does not take fails with its reason', async () => {
   const save = storm.begin('no/such/folder.rdb')

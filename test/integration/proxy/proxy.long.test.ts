@@ -129,7 +129,9 @@ describe('before one server', () => {
   })
 })
 
-test('it is ready only when it has logged in to the primary, and stays so without one', async () => {
+test('it is ready only when it has logged in to the primary, and stays so without one', {
+  tags: 'release',
+}, async () => {
   const server = await startHoldfast({ args: ['--requirepass', 'old'] })
   const watched = async (primaryPort: number, password: string) => {
     const port = await freePort()

@@ -131,7 +131,7 @@ test.each([
   ['an RDB file', 'SAVE', []],
   ['an append only file', 'PING', ['--appendonly', 'yes']],
   ['a rewritten one', 'BGREWRITEAOF', ['--appendonly', 'yes', '--aof-use-rdb-preamble', 'no']],
-])('it is still diverged after a restart from %s', async (_, save, args) => {
+])('it is still diverged after a restart from %s', { tags: 'release' }, async (_, save, args) => {
   const primary = await startHoldfast()
   const replica = await replicaOf(primary, '--replica-lineage-guard-seconds', '0', ...args)
   const transaction = ['MULTI', 'SET half 1', 'LPUSH text x', 'EXEC'].map(line => `DEBUG REPLICATE ${line}`)

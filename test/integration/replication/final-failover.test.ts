@@ -26,7 +26,7 @@ async function info(server: ServerProcess): Promise<unknown> {
   return reply
 }
 
-test('with sentinels: a load loses nothing and is not refused', async () => {
+test('with sentinels: a load loses nothing and is not refused', { tags: 'release' }, async () => {
   const servers = await startSet(2)
   const primary = servers[0]!
   const watched = [
@@ -100,7 +100,9 @@ test('without sentinels: the replica that is ready first takes over', async () =
   reader.close()
 })
 
-test('a replica that still makes its append only file ends when it is made', async () => {
+test('a replica that still makes its append only file ends when it is made', {
+  tags: 'release',
+}, async () => {
   const primary = await startHoldfast({ config })
   const writer = await primary.connect()
   await writer.send('DEBUG', 'POPULATE', 200_000)

@@ -152,24 +152,28 @@ function statusOf(port: number, path: string): Promise<number | undefined> {
 test.each([
   ['server', startHoldfast, '/api/v1/replication'],
   ['sentinel', startSentinel, '/ui/'],
-])('control-tls: the control port of a %s speaks HTTPS and nothing else', async (_, launch, path) => {
-  const [secure, port] = [await freePort(), await freePort()]
-  const control = ['--control-port', String(port), '--control-tls', 'yes']
-  // Also if nothing else uses TLS, and without an authority for clients.
-  const alone = ['--tls-cert-file', cert, '--tls-key-file', key]
-  const first = await launch({ args: [...control, ...alone] })
-  for (const each of ['/healthz', '/metrics', path])
-    expect([each, await statusOf(port, each)]).toEqual([each, 200])
-  await expect(fetch(`http://127.0.0.1:${port}/healthz`)).rejects.toThrow()
-  await first.stop()
-  // Clients need a certificate; clients of the control port do not.
-  await launch({ args: [...control, '--tls-port', String(secure), ...own] })
-  expect(cli(secure, [], 'PING')).toMatch(/^Error: /)
-  expect(await statusOf(port, '/healthz')).toBe(200)
-  await expect(launch({ args: [...control, '--tls-cert-file', ''] })).rejects.toThrow(
-    'No tls-cert-file configured!',
-  )
-})
+])(
+  'control-tls: the control port of a %s speaks HTTPS and nothing else',
+  { tags: 'release' },
+  async (_, launch, path) => {
+    const [secure, port] = [await freePort(), await freePort()]
+    const control = ['--control-port', String(port), '--control-tls', 'yes']
+    // Also if nothing else uses TLS, and without an authority for clients.
+    const alone = ['--tls-cert-file', cert, '--tls-key-file', key]
+    const first = await launch({ args: [...control, ...alone] })
+    for (const each of ['/healthz', '/metrics', path])
+      expect([each, await statusOf(port, each)]).toEqual([each, 200])
+    await expect(fetch(`http://127.0.0.1:${port}/healthz`)).rejects.toThrow()
+    await first.stop()
+    // Clients need a certificate; clients of the control port do not.
+    await launch({ args: [...control, '--tls-port', String(secure), ...own] })
+    expect(cli(secure, [], 'PING')).toMatch(/^Error: /)
+    expect(await statusOf(port, '/healthz')).toBe(200)
+    await expect(launch({ args: [...control, '--tls-cert-file', ''] })).rejects.toThrow(
+      'No tls-cert-file configured!',
+    )
+  },
+)
 
 test('an accepted socket reads into the given buffer, in order, and nothing while it is paused', async () => {
   const sent = randomBytes(1 << 20)

@@ -57,7 +57,7 @@ it('after most keys have expired, although every page and every chunk keeps some
   expect(plain(await client.send('GET', '4000:7:15'))).toBe('v'.repeat(4000))
 })
 
-it('while the sizes of values drift in a full cache', async () => {
+it('while the sizes of values drift in a full cache', { tags: 'release' }, async () => {
   const limit = 40
   const server = await startHoldfast({
     args: ['--maxmemory', `${limit}mb`, '--maxmemory-policy', 'volatile-random'],
@@ -76,7 +76,7 @@ it('while the sizes of values drift in a full cache', async () => {
   expect(peak).toBeLessThan(empty + 1.15 * limit + 50)
 })
 
-it('after a full sync whose replica did not read while all keys changed', async () => {
+it('after a full sync whose replica did not read while all keys changed', { tags: 'release' }, async () => {
   // However long this takes, the server does not give up on the replica.
   const args = ['--repl-timeout', '3600', '--client-output-buffer-limit', 'replica 0 0 0']
   const server = await startHoldfast({ args })

@@ -81,7 +81,7 @@ function expectNothingLeft({ keyspace }: Subject, shaker: Shaker): void {
 }
 
 describe('compaction', () => {
-  it('reaches every block of every type, and changes no reply', async () => {
+  it('reaches every block of every type, and changes no reply', { tags: 'release' }, async () => {
     await forSeeds(seed => {
       const { subject, shaker } = shaken(seed)
       const twin = new Witness(seed)
@@ -127,7 +127,7 @@ describe('compaction', () => {
     ['as RDB', () => new Written()],
     ['as commands', () => new WrittenCommands()],
     ['lent to a worker', () => new WorkerWritten()],
-  ])('leaves a snapshot %s as the data was', async (_, result) => {
+  ])('leaves a snapshot %s as the data was', { tags: 'release' }, async (_, result) => {
     await forSeeds(seed => {
       const { subject, shaker } = shaken(seed)
       subject.fill(0, 1500)

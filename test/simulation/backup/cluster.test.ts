@@ -44,22 +44,26 @@ test.each(
     [how, 'a'],
     [how, 'b'],
   ]),
-)('a key that moves %s is in every moment once, when the clock of %s is ahead', async (how, ahead) => {
-  const scene = archiving()
-  const { world } = scene
-  world.run(200)
-  scene[ahead][0].skewMs = 600
-  const start = world.time.now
-  MOVES[how](scene)
-  world.run(3000)
-  const warnings = []
-  for (let ms = 200; ms < 1800; ms += 300) {
-    const result = await restored(world, start + ms)
-    expect([result.keys, stringAt(result, KEY)], `${ms} ms`).toEqual([2, '1'])
-    warnings.push(...result.warnings)
-  }
-  if (ahead === 'b') expect(warnings[0]).toContain(`The slots ${SLOT} were moving`)
-})
+)(
+  'a key that moves %s is in every moment once, when the clock of %s is ahead',
+  { tags: 'release' },
+  async (how, ahead) => {
+    const scene = archiving()
+    const { world } = scene
+    world.run(200)
+    scene[ahead][0].skewMs = 600
+    const start = world.time.now
+    MOVES[how](scene)
+    world.run(3000)
+    const warnings = []
+    for (let ms = 200; ms < 1800; ms += 300) {
+      const result = await restored(world, start + ms)
+      expect([result.keys, stringAt(result, KEY)], `${ms} ms`).toEqual([2, '1'])
+      warnings.push(...result.warnings)
+    }
+    if (ahead === 'b') expect(warnings[0]).toContain(`The slots ${SLOT} were moving`)
+  },
+)
 
 test.each(
   Object.entries({

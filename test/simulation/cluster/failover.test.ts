@@ -46,7 +46,9 @@ test('the replicas of four failed primaries do not go on splitting votes that ar
   expect(world.time.now - start).toBeLessThan(15_000)
 })
 
-test('a cluster of 22 nodes that starts from its files comes through a failover and a migration', async () => {
+test('a cluster of 22 nodes that starts from its files comes through a failover and a migration', {
+  tags: 'release',
+}, async () => {
   const { violation, trace } = await runPlan(largeClusterPlanOf(1, 22))
   expect(violation).toBeNull()
   expect(trace.join('\n')).toMatch(/Failover election won.*slots to \w+: success/s)

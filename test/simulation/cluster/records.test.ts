@@ -123,7 +123,7 @@ withRepeats(
   ['receipt'],
   ['no'],
 )('with quorum-writes %s', mode => {
-  test('a primary, alive and then dead, is replaced under writes', async () => {
+  test('a primary, alive and then dead, is replaced under writes', { tags: 'release' }, async () => {
     const it = await new Scene(mode).create()
     for (const group of it.groups) it.expectVoters(group)
     const writer = new Writer(it, it.keys[0]!, 100)
@@ -141,7 +141,7 @@ withRepeats(
     expectWhole(it, writer)
   })
 
-  test('a learner is never elected, and a drained voter last', async () => {
+  test('a learner is never elected, and a drained voter last', { tags: 'release' }, async () => {
     const it = await new Scene(mode).create()
     const voters = it.groups[0]!
     const learner = it.start(it.addServer())
@@ -163,7 +163,7 @@ withRepeats(
     it.demand(learner, `SET ${it.keys[0]} 1`)
   })
 
-  test('shards and replicas come, move and go', async () => {
+  test('shards and replicas come, move and go', { tags: 'release' }, async () => {
     const it = await new Scene(mode).create()
     const [extra, ...third] = [0, 1, 2, 3].map(() => it.start(it.addServer('deployment-id ""')))
     await it.haltingly(op => addShard(op, [...third, extra!].map(at)))
@@ -179,7 +179,9 @@ withRepeats(
     }
   })
 
-  test('fix takes in an emptied node, and founds an emptied shard only if the loss is accepted', async () => {
+  test('fix takes in an emptied node, and founds an emptied shard only if the loss is accepted', {
+    tags: 'release',
+  }, async () => {
     const it = await new Scene(mode).create()
     const [first, second] = it.groups as [Machine[], Machine[]]
     it.wipe(first[0]!)
@@ -197,7 +199,9 @@ withRepeats(
   })
 })
 
-test('a cluster without an ID is adopted under writes, and then refuses a stranger', async () => {
+test('a cluster without an ID is adopted under writes, and then refuses a stranger', {
+  tags: 'release',
+}, async () => {
   const it = await new Scene('no', []).create()
   const writer = new Writer(it, it.keys[0]!, 30)
   await expect(it.members('drain', [it.servers[0]!])).rejects.toThrow('members found')
@@ -233,7 +237,9 @@ test('a repeated drain is refused once another voter has died', async () => {
   await expect(it.members('drain', [b])).rejects.toThrow('no majority')
 })
 
-test('a replica stays in the shard that lists it, and drops that record when it is moved by hand', async () => {
+test('a replica stays in the shard that lists it, and drops that record when it is moved by hand', {
+  tags: 'release',
+}, async () => {
   const it = await new Scene('no').create()
   const [[, moved], [b, ...ofB]] = it.groups as [Machine[], Machine[]]
   for (const server of ofB) server.kill()
@@ -252,7 +258,9 @@ test('a replica stays in the shard that lists it, and drops that record when it 
   it.expectVoters(it.groups[0]!.filter(each => each !== moved))
 })
 
-test('nodes are listed by the names that they announce, and found by either address', async () => {
+test('nodes are listed by the names that they announce, and found by either address', {
+  tags: 'release',
+}, async () => {
   const it = new Scene('receipt', [RECORDED], 1)
   const [a, , c] = it.servers as [Machine, Machine, Machine]
   for (const [i, server] of it.servers.entries())

@@ -92,7 +92,9 @@ test('the field in which FT.ADD puts a score reaches all nodes', () => {
     expect(shards.say(server, query)).toEqual([1, 'dx', '0.5', ['g', 'added']])
 })
 
-test('definitions and results survive a failover and a slot move, with quorum writes', () => {
+test('definitions and results survive a failover and a slot move, with quorum writes', {
+  tags: 'release',
+}, () => {
   const shards = new Searched(1, 9, 'quorum-writes receipt')
   const { servers, world } = shards
   world.run(2000)

@@ -19,7 +19,9 @@ test('every slot has a name for the marker key of release 0.1.0', () => {
   expect(slots.findIndex((slot, n) => slot !== n)).toBe(-1)
 })
 
-test('values of every type arrive as they are, with the changes meanwhile, also at the replica', () => {
+test('values of every type arrive as they are, with the changes meanwhile, also at the replica', {
+  tags: 'release',
+}, () => {
   const scene = new Scene(6, ['enable-debug-command yes'])
   const { source, target, servers } = scene
   const words = (prefix: string): string => times(3000, n => `${n} ${prefix}${n}`.padEnd(40, '.')).join(' ')

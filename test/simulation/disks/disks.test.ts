@@ -42,13 +42,13 @@ function testSite(kind: string): void {
   const passes = (directives, trial, syncMs = 700) =>
     expect(() => holdTrial(SITES[kind](directives), trial, syncMs)).not.toThrow()
 
-  test.each(Object.keys(TRIALS))('%s', trial => passes(['quorum-writes receipt'], trial))
+  test.each(Object.keys(TRIALS))('%s', { tags: 'release' }, trial => passes(['quorum-writes receipt'], trial))
   withRepeats(
     test,
     [DIES],
     [HANGS, SLOW],
   )('%s, in the mode fsync', trial => passes(['quorum-writes fsync'], trial, 300))
-  test.each([HANGS, SLOW, DIES])('%s, without quorum writes', trial => passes([], trial))
+  test.each([HANGS, SLOW, DIES])('%s, without quorum writes', { tags: 'release' }, trial => passes([], trial))
   withRepeats(
     test,
     [HANGS],
@@ -64,7 +64,7 @@ function testSite(kind: string): void {
     ['appendonly no', 'no'],
     ['appendonly no', 'receipt'],
     ['appendfsync no', 'receipt'],
-  ])(`${HANGS}, and its replicas have %s; quorum-writes %s`, (line, mode) => {
+  ])(`${HANGS}, and its replicas have %s; quorum-writes %s`, { tags: 'release' }, (line, mode) => {
     const site = SITES[kind]([`quorum-writes ${mode}`])
     for (const { host } of site.group.filter(({ node }) => node.replication.isReplica()))
       expect(new VirtualClient(site.world, host).ask(`CONFIG SET ${line}`)).toBe('+OK')
@@ -166,7 +166,7 @@ test.each([0, 1, 2])('a failover does not wait for sentinel %i, whose disk hangs
   expect(it.primaries).toHaveLength(1)
 })
 
-test('of five servers, one whose disk hangs is not promoted', () => {
+test('of five servers, one whose disk hangs is not promoted', { tags: 'release' }, () => {
   const it = appliance(['quorum-writes receipt'], 1000, 5)
   const [, preferred] = it.servers
   it.command(preferred, 'CONFIG SET replica-priority 1')

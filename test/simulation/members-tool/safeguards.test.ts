@@ -57,7 +57,9 @@ test('the sentinels have their record again after a refused failover to Redis', 
   expect((await lookAt(it)).sentinels.map(({ record }) => record?.id)).toEqual(['one', 'one', 'one'])
 })
 
-test('a working proxy waits for its replacement, and the plan tells when the last one leaves', async () => {
+test('a working proxy waits for its replacement, and the plan tells when the last one leaves', {
+  tags: 'release',
+}, async () => {
   const it = await Estate.founded()
   const start = (n: number) => new ProxyMachine(it.world, proxy(n).host, [1, 2, 3].map(sentinel)).boot()
   await it.change([...THREE, proxy(1)])

@@ -193,7 +193,7 @@ test.each([
   ['a crash', 5],
   ['a crash', 30],
   ['a handover', 10],
-])('each write of a throttled crowd counts once through %s after %i ms', (fault, ms) => {
+])('each write of a throttled crowd counts once through %s after %i ms', { tags: 'release' }, (fault, ms) => {
   const it = startCache('through the proxy', 80_000)
   it.admin.ask('CONFIG SET maxmemory 0')
   const clients = it.crowd(20)

@@ -265,7 +265,7 @@ test.each([
   ['reads nothing', `${'GET big\r\n'.repeat(8)}INCR n\r\n`],
   ['stops in a large request', `INCR n\r\n*1\r\n$999999\r\n${'x'.repeat(900_000)}`],
   ['leaves', 'INCR n\r\n*2\r\n'],
-])('a write that waits runs although its client %s', (what, rest) => {
+])('a write that waits runs although its client %s', { tags: 'release' }, (what, rest) => {
   const it = start()
   const client = it.connect('SETRANGE big 500000 x')
   const socket = [...it.world.network.sockets].findLast(({ life }) => life.host === 'client')!

@@ -280,7 +280,7 @@ test('a proxy without clients knows when it reaches nobody, and when the primary
   expect([sentinels, hosts, sentinels].map(afterCutting)).toEqual([false, true, false])
 })
 
-test('the judge notices replicas that pass over the records', async () => {
+test('the judge notices replicas that pass over the records', { tags: 'release' }, async () => {
   const plans = Array.from({ length: 40 }, (_, i) => FAMILIES.get('proxy')!(i + 1))
   const created = ({ server: { sessionTable } }: Machine['node']): void => {
     sessionTable.stage = () => (sessionTable.completeFrom = 0)

@@ -102,7 +102,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     [1, 1000, 0],
     [2, 1000, 1],
     [1, 601_000, 1],
-  ])('after %i rewrites and %i ms, it needs %i full syncs', (rewrites, ms, syncs) => {
+  ])('after %i rewrites and %i ms, it needs %i full syncs', { tags: 'release' }, (rewrites, ms, syncs) => {
     const it = new Scene(mode)
     const [a, b] = it.servers
     it.ask(b, 'BGREWRITEAOF')

@@ -21,7 +21,7 @@ test('writes in flight count once through a failover, and other shards serve mea
   ])
 })
 
-test('a shard that stays down closes only the connections that wait for it', () => {
+test('a shard that stays down closes only the connections that wait for it', { tags: 'release' }, () => {
   const { connect, reasons, scene, world } = start('hold-timeout 3000')
   const [waiting, idle] = [connect(`GET ${B}`), connect(`GET ${A}`, `GET ${B}`)]
   for (const server of scene.nodesOf(1)) server.losePower()
@@ -171,7 +171,9 @@ test('INFO names each module once', () => {
   ])
 })
 
-test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', () => {
+test('a scan misses no key of a slot that moves behind it, and its cursors have 14 digits at most', {
+  tags: 'release',
+}, () => {
   const { all, connect, move, scene } = start()
   const client = connect()
   const keys = [A, B, C].flatMap(tag => Array.from({ length: 300 }, (_, i) => `{${tag}}${i}`))
@@ -225,7 +227,7 @@ test('requests follow ASK while a slot is moved key by key', () => {
   expect(stringsOf(client.replies[0]!)).toEqual(['4', '2'])
 })
 
-test('a client is idle only if it uses no shard', () => {
+test('a client is idle only if it uses no shard', { tags: 'release' }, () => {
   const { connect, reasons, world } = start('', ['timeout 2'])
   const client = connect(`GET ${A}`)
   for (let i = 0; i < 5; i++) {

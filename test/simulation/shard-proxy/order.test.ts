@@ -22,6 +22,7 @@ describe('with pipeline-order release', () => {
 
   test.each([`SET ${B} 1`, `HSET {${B}}h f 1`, `MSET {${B}}1 1 {${B}}2 2`, `EXPIRE ${B} 60`])(
     '%s does not wait',
+    { tags: 'release' },
     line => expect(overtakes([line]), 'a plain value waits').toBe(true),
   )
 

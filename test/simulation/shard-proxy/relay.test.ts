@@ -13,7 +13,9 @@ function outboxes({ scene }: Setting): number[] {
   return scene.servers.filter(each => each.isReady).map(({ node }) => node.server.metadata.count('outbox'))
 }
 
-test('a transaction in another database reaches the subscribers once, also if its shard fails over', () => {
+test('a transaction in another database reaches the subscribers once, also if its shard fails over', {
+  tags: 'release',
+}, () => {
   const it = start()
   const { all, connect, proxy, scene, world } = it
   // Database 1 has the slot of this key.
@@ -129,32 +131,40 @@ test('a subscription does not wait for the replies to earlier ones', () => {
 test.each([
   ['with', []],
   ['without', ['quorum-writes no']],
-])('handovers of both shards %s quorum writes lose and repeat nothing', (_, directives) => {
-  const { it, publisher, scene, subscriber, world } = begin(directives)
-  const successor = (shard: number, key: string) =>
-    scene.nodesOf(shard).find(each => each !== scene.owner(key))!
-  const numbers = Array.from({ length: 300 }, (_, n) => n)
-  for (const n of numbers) {
-    if (n === 20) scene.demand(successor(0, A), 'CLUSTER FAILOVER')
-    if (n === 150) scene.demand(successor(2, C), 'CLUSTER FAILOVER')
-    publisher.send(`${SCRIPT} ${n}`)
-    world.run(2)
-  }
-  expect(outcome(it, subscriber)).toEqual([numbers.join(' ')])
-})
+])(
+  'handovers of both shards %s quorum writes lose and repeat nothing',
+  { tags: 'release' },
+  (_, directives) => {
+    const { it, publisher, scene, subscriber, world } = begin(directives)
+    const successor = (shard: number, key: string) =>
+      scene.nodesOf(shard).find(each => each !== scene.owner(key))!
+    const numbers = Array.from({ length: 300 }, (_, n) => n)
+    for (const n of numbers) {
+      if (n === 20) scene.demand(successor(0, A), 'CLUSTER FAILOVER')
+      if (n === 150) scene.demand(successor(2, C), 'CLUSTER FAILOVER')
+      publisher.send(`${SCRIPT} ${n}`)
+      world.run(2)
+    }
+    expect(outcome(it, subscriber)).toEqual([numbers.join(' ')])
+  },
+)
 
 test.each([
   [3000, ['1']],
   [70_000, ['', 'missed-messages']],
-])('a message that is cut off for %i ms arrives, or closes the subscribers', (ms, expected) => {
-  const { it, publisher, scene, subscriber, world } = begin()
-  const cluster = scene.owner(C)!.node.cluster!
-  cluster.relay = () => {}
-  publisher.ask(`${SCRIPT} 1`)
-  world.run(ms)
-  delete cluster.relay
-  expect(outcome(it, subscriber)).toEqual(expected)
-})
+])(
+  'a message that is cut off for %i ms arrives, or closes the subscribers',
+  { tags: 'release' },
+  (ms, expected) => {
+    const { it, publisher, scene, subscriber, world } = begin()
+    const cluster = scene.owner(C)!.node.cluster!
+    cluster.relay = () => {}
+    publisher.ask(`${SCRIPT} 1`)
+    world.run(ms)
+    delete cluster.relay
+    expect(outcome(it, subscriber)).toEqual(expected)
+  },
+)
 
 test('a message that the former shard of slot 0 may have delivered closes the subscribers at the new one', () => {
   const it = start()

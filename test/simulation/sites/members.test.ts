@@ -110,7 +110,9 @@ function scenarios(mode: string): void {
     expect(site.master(1).ip).toBe(ip)
   })
 
-  test(`learners and unlisted replicas only follow, and a drained voter is the last resort (${mode})`, () => {
+  test(`learners and unlisted replicas only follow, and a drained voter is the last resort (${mode})`, {
+    tags: 'release',
+  }, () => {
     const site = new Site(mode).start().found()
     const { servers, sentinels, world } = site
     for (const n of [4, 5]) site.install(n, [1, 2, 3])
@@ -181,7 +183,7 @@ test('a founder is not down because its replicas report the sync set before it d
   expect(sentinels[1].log.filter(line => line.startsWith('+sdown'))).toEqual([])
 })
 
-test('the quorum follows the size, whatever size a file was written for', () => {
+test('the quorum follows the size, whatever size a file was written for', { tags: 'release' }, () => {
   const site = new Site().start().found()
   site.ask(site.sentinels[2], 'SENTINEL SET m quorum 1')
   for (const n of [4, 5]) site.install(n, [1, 2, 3, 4, 5])

@@ -44,7 +44,9 @@ function paired() {
   return { east, west, world, record }
 }
 
-test('a switch and its dry run look at the disks, the sentinels and the users of the standby', async () => {
+test('a switch and its dry run look at the disks, the sentinels and the users of the standby', {
+  tags: 'release',
+}, async () => {
   const { east, west, world, record } = paired()
   const tool = new ToolProcess(world)
   const seeds = record.members.filter(({ kind }) => kind === 'sentinel')
@@ -80,7 +82,9 @@ test('a loss is accepted at the active site while its standby is still away', as
   expect(warnings.at(-1)).toContain('leads, but serves nothing yet')
 })
 
-test('a change of members neither counts on a full disk, nor hands over to one', async () => {
+test('a change of members neither counts on a full disk, nor hands over to one', {
+  tags: 'release',
+}, async () => {
   const it = await Estate.founded()
   leaveFree(it.servers.get(2), 0)
   await expect(it.change(hosts(1, 2), { dryRun: true })).rejects.toThrow(/1 of 2 voters.*A disk is full/)

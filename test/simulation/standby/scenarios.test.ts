@@ -8,7 +8,7 @@ withRepeats(
   ['optional', 'receipt'],
   ['fsync'],
 )('with quorum-writes %s', mode => {
-  test('the sites switch to and fro with every write, and without a full sync', () => {
+  test('the sites switch to and fro with every write, and without a full sync', { tags: 'release' }, () => {
     const it = Pair.joined(`quorum-writes ${mode}`)
     const { fullSyncs } = it
     for (let n = 1, [from, to] = [it.east, it.west]; n <= 15; n++, [from, to] = [to, from]) {

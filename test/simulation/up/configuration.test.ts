@@ -94,7 +94,7 @@ test.each([
   ['users', 'one server lacks a user', ([{ node }]) => node.server.host.users.delete([lastingAt(node)])],
   ['users', 'all lack one', all => all.map(({ node }) => node.server.host.users.delete([lastingAt(node)]))],
   ['events', 'no journal has a logged event', ([{ log }]) => log.push('Event 1: It has happened.')],
-])('the rule %s notices that %s', async (rule, _, spoil) => {
+])('the rule %s notices that %s', { tags: 'release' }, async (rule, _, spoil) => {
   const ended = async ({ servers }) => spoil(servers)
   expect((await runPlan(planOf('quorum', [faultOf('users')]), { ended })).broken).toEqual([rule])
 })

@@ -1,4 +1,4 @@
-/* Which port the proxy of `holdfast up` gets. test/integration/deploy/up-proxy.long.test.ts runs it. */
+/* Which port the proxy of `holdfast up` gets. test/integration/deploy/up-proxy.release.test.ts runs it. */
 
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'

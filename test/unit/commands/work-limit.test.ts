@@ -77,7 +77,7 @@ it.each([
     TOO_MUCH_WORK,
     ['TS.CREATE k CHUNK_SIZE 1048576', `TS.MADD ${times(60_000, 'k # 1')}`],
   ],
-])('%s ends at the limit, and logs what it has done', (command, rest, last, setup) => {
+])('%s ends at the limit, and logs what it has done', { tags: 'release' }, (command, rest, last, setup) => {
   const room = newRoom()
   room.pipeline(...setup)
   expect(room.say(`${command} ${rest}`).slice(-last.length - 1, -1)).toBe(last)

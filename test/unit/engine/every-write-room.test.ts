@@ -139,6 +139,7 @@ test('every write is tried', () => {
 
 test.each(VALUES.map(([group, ...requests]) => [group, requests.at(-1)!.slice(0, 40), requests] as const))(
   '%s after %s',
+  { tags: 'release' },
   (group, _, requests) => {
     const room = newRoom()
     const { keyspace } = room.server

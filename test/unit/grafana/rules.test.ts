@@ -89,7 +89,9 @@ test('a condition lacks an alert only if it is brief or chosen, or if only a too
   ])
 })
 
-test('each condition fires the alert that is made from it, with its own cause and remedy', () => {
+test('each condition fires the alert that is made from it, with its own cause and remedy', {
+  tags: 'release',
+}, () => {
   const made = Object.entries(CONDITIONS).filter(([, row]) =>
     conditions.rules.some(({ name }) => name === row.alert),
   )

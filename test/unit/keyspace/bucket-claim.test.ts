@@ -134,6 +134,7 @@ describe('a model of both threads', () => {
   const names = Object.keys(changes)
   test.each(names.flatMap(first => names.map(second => [first, second] as const)))(
     'has each record once and as it was in every order: %s, then %s',
+    { tags: 'release' },
     (first, second) => {
       const main: Thread = function* (memory, out) {
         yield* changes[first]!(memory, out)
@@ -294,17 +295,21 @@ describe('the real code', () => {
     }
   })
 
-  test.each(Object.keys(acts))('the worker at work, and at every point of it: %s', name => {
-    const expected = after(name)
-    for (let at = 0, came = true; came; at++) {
-      const scene = new Scene()
-      const reached = interrupt(scene.arena, at, () => acts[name]!(scene))
-      scene.read()
-      came = reached()
-      if (came) expect(scene.live(), `at look ${at}`).toEqual(expected)
-      expect(scene.finish(), `at look ${at}`).toEqual(then)
-    }
-  })
+  test.each(Object.keys(acts))(
+    'the worker at work, and at every point of it: %s',
+    { tags: 'release' },
+    name => {
+      const expected = after(name)
+      for (let at = 0, came = true; came; at++) {
+        const scene = new Scene()
+        const reached = interrupt(scene.arena, at, () => acts[name]!(scene))
+        scene.read()
+        came = reached()
+        if (came) expect(scene.live(), `at look ${at}`).toEqual(expected)
+        expect(scene.finish(), `at look ${at}`).toEqual(then)
+      }
+    },
+  )
 
   test.each(Object.keys(acts))('%s, and at every point of it the worker', name => {
     const expected = after(name)

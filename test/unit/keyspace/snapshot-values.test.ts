@@ -64,7 +64,7 @@ describe('a snapshot of big values', () => {
     expect(leaked(keyspace)).toBe(0)
   }
 
-  test.each([5])('lent to a worker, part by part, is the same (seed %i)', lendToWorker)
+  test.each([5])('lent to a worker, part by part, is the same (seed %i)', { tags: 'release' }, lendToWorker)
   test.each([6, 7, 8])(
     'lent to a worker, part by part, is the same (seed %i)',
     { tags: 'release' },

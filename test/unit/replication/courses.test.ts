@@ -102,6 +102,6 @@ function expectGoodEnds(first: number, count: number): void {
 test('many courses all end well', { tags: 'long' }, () => expectGoodEnds(1, 12))
 test('so do further ones', { tags: 'release' }, () => expectGoodEnds(13, 28))
 
-test('a seed replays exactly', () => {
+test('a seed replays exactly', { tags: 'release' }, () => {
   expect(course(7)).toEqual(course(7))
 })
