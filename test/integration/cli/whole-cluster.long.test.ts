@@ -2,7 +2,7 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startAppliance, startServer } from '../../../cli/library/index.ts'
 import { slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { at, directory, holdfast, launch, mistake } from './tool.ts'
@@ -17,9 +17,14 @@ const single = await startServer({ config: { 'warm-up': 'no' }, timeoutMs: 120_0
 afterAll(() => Promise.all([cluster.stop(), single.stop()]))
 const node = at(cluster.servers[0]!)
 
+const connections: Redis[] = []
+afterEach(() => {
+  for (const redis of connections.splice(0)) redis.disconnect()
+})
+
 function connect(url: string, db = 0): Redis {
   const redis = new Redis(url, { db, protocol: 2, retryStrategy: null })
-  onTestFinished(() => redis.disconnect())
+  connections.push(redis)
   return redis
 }
 

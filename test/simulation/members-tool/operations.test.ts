@@ -43,19 +43,14 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     [1, 'alive'],
     [1, 'dead'],
     [3, 'dead'],
-  ])(
-    'host %i, which is %s, is replaced by runs that are interrupted',
-    { tags: 'release' },
-    once,
-    async (old, state) => {
-      const it = await Estate.founded(mode)
-      if (state === 'dead') it.kill(old)
-      it.start(4)
-      const left = [1, 2, 3, 4].filter(n => n !== old)
-      expect(await byFits(it, () => it.change(hosts(...left)))).toBeGreaterThan(5)
-      expectWhole(it, ...left)
-    },
-  )
+  ])('host %i, which is %s, is replaced by runs that are interrupted', once, async (old, state) => {
+    const it = await Estate.founded(mode)
+    if (state === 'dead') it.kill(old)
+    it.start(4)
+    const left = [1, 2, 3, 4].filter(n => n !== old)
+    expect(await byFits(it, () => it.change(hosts(...left)))).toBeGreaterThan(5)
+    expectWhole(it, ...left)
+  })
 
   test('a replacement that has the disk of the old server, and follows nobody, is brought in', async () => {
     const it = await Estate.founded(mode)
@@ -103,7 +98,7 @@ describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
     expectWhole(it, 1, 2, 3)
   })
 
-  test('all hosts change at once, and two dead ones of five leave', { tags: 'release' }, once, async () => {
+  test('all hosts change at once, and two dead ones of five leave', once, async () => {
     const it = await Estate.founded(mode)
     for (const n of [4, 5, 6, 7, 8]) it.start(n, 4)
     await it.change(hosts(4, 5, 6, 7, 8))
