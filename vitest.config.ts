@@ -65,8 +65,6 @@ const seededComparisons = [
   'test/differential/{across-types,collection,geo,key,stream,string}-commands.test.ts',
   'test/differential/{shards,stream-replicas,sync-under-load}.test.ts',
 ]
-/** In CI these have fewer rounds, or use the checkout's packages. */
-const abridged = ['test/integration/{clients/job-queues,helm/image}.test.ts']
 const ofReleaseSuite = { HOLDFAST_TEST_SUITE: 'release' }
 
 /** The tests of sockets, which run again with I/O threads, and in Node's event loop. */
@@ -221,7 +219,6 @@ export const variants: Record<Suite, Projects> = {
         setupFiles: ['test/support/shard-refusals.ts'],
         env: { PROXY: 'shards' },
       }),
-      withProcesses('unabridged', { include: abridged, env: ofReleaseSuite }),
       withProcesses('further-comparisons', { include: seededComparisons, env: ofReleaseSuite }),
     ],
     computing: [

@@ -31,13 +31,13 @@ export const LISTED: Partial<Record<Suite, readonly string[]>> = {
     'unit/{cli/init,grafana/rules,health/renewal,io/handshake-pace,io/handshake-refusal,log/log}',
     // These take about four seconds of CPU time or more, or gigabytes.
     'property/{keyspace/database,memory/compaction,scripting/suspension,search/model}',
-    'property/values/{array-data,json,sketches-data,stream,time-series,time-series-data,vector-set-data}',
+    'property/values/{json,stream,time-series,time-series-data,vector-set-data}',
     'property/{scripting/conversions,values/member-table,values/sketches,values/sorted-tree}',
     'unit/{commands/json/limits,commands/search/slices,keyspace/snapshot,node/damage}',
-    'unit/commands/{search/large-documents,search/memory,stream/payloads,time-series/keys,work-limit}',
+    'unit/commands/{search/large-documents,search/memory,time-series/keys,work-limit}',
     'unit/engine/{defrag,draws,every-write-room,full-arena,large-replies,too-long}',
     'unit/{control/cluster-metrics,digest/digests,health/server,support/supervise}',
-    'unit/{keyspace/bucket-claim,keyspace/snapshot-values,node/out-of-room,node/saved-graphs}',
+    'unit/{keyspace/bucket-claim,node/out-of-room,node/saved-graphs}',
     'unit/persistence/{aof/aof,aof/aof-crashes,aof/aof-loader,rdb-saver}',
   ],
 }

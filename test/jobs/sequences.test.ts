@@ -8,7 +8,7 @@ import { switchSites } from './manual/sites.ts'
 import { commandsIn } from './operator.ts'
 import { pass } from './simulated/pass.ts'
 
-test('a seed repeats exactly, with its files and secrets', async () => {
+test('a seed repeats exactly, with its files and secrets', { tags: 'release' }, async () => {
   const words = 'names rotate+restore-file:interrupted'
   // These have a hash of the temporary directory. It is in the log, so the checksum of a torn end has it too.
   const run = async (): Promise<string[]> =>
@@ -18,8 +18,9 @@ test('a seed repeats exactly, with its files and secrets', async () => {
   expect(await run()).toEqual(await run())
 })
 
-test('hosts change under the writes of an application that has its own proxy', () =>
-  pass('renamed add-proxy+replace+drain+restore-file:dry-run'))
+test('hosts change under the writes of an application that has its own proxy', { tags: 'release' }, () =>
+  pass('renamed add-proxy+replace+drain+restore-file:dry-run'),
+)
 
 test('a cluster takes an emptied host back before its nodes have missed it, and replaces a host', () =>
   pass('shards reinstall+replace:dry-run', 1, {
@@ -82,26 +83,30 @@ test('a new shard gets the stronger quorum writes that its files do not know of'
     'quorum-writes': (scene, operator) => setQuorumWrites(scene, operator, 'fsync'),
   }))
 
-test('a dead host that is replaced counts no longer, and a new first host is no second primary', () =>
-  pass('replace-dead:twice replace', 1, {
-    replace: (scene, operator, site) =>
-      withDeadHost(scene, operator, site, async dead => {
-        const [fresh, ...others] = [
-          await scene.bed.addHost(false),
-          ...site.hosts.filter(host => host !== dead),
-        ]
-        expect(await operator.refused(operator.at(site, 'members', 'drain', others[0].name))).toContain(
-          'no majority',
-        )
-        site.hosts = [fresh, ...others]
-        await init(scene, operator, site, site.hosts, '--force')
-        await install(site, fresh)
-        const [reply] = await scene.ask(scene.members(site, 'server')[0], ['SET', 'k', 'other'])
-        expect(`${reply}`).toContain('"holdfast members add" or "replace"')
-        const said = await operator.run(operator.at(site, 'members', 'replace', dead.name, fresh.name))
-        expect(said).toContain('has 3 voters, 3 sentinels, 3 proxies')
-      }),
-  }))
+test(
+  'a dead host that is replaced counts no longer, and a new first host is no second primary',
+  { tags: 'release' },
+  () =>
+    pass('replace-dead:twice replace', 1, {
+      replace: (scene, operator, site) =>
+        withDeadHost(scene, operator, site, async dead => {
+          const [fresh, ...others] = [
+            await scene.bed.addHost(false),
+            ...site.hosts.filter(host => host !== dead),
+          ]
+          expect(await operator.refused(operator.at(site, 'members', 'drain', others[0].name))).toContain(
+            'no majority',
+          )
+          site.hosts = [fresh, ...others]
+          await init(scene, operator, site, site.hosts, '--force')
+          await install(site, fresh)
+          const [reply] = await scene.ask(scene.members(site, 'server')[0], ['SET', 'k', 'other'])
+          expect(`${reply}`).toContain('"holdfast members add" or "replace"')
+          const said = await operator.run(operator.at(site, 'members', 'replace', dead.name, fresh.name))
+          expect(said).toContain('has 3 voters, 3 sentinels, 3 proxies')
+        }),
+    }),
+)
 
 test('the printed steps pair two sites, and a standby that has replaced a host takes over without another', async () => {
   const { trace } = await pass('follow:twice switch', 1, {

@@ -23,7 +23,10 @@ async function testsOf(file: string) {
 
 const chosen = [...RULES].filter(([id]) => id.includes(process.env.RULE ?? ''))
 
-for (const [file, rules] of Map.groupBy(chosen, ([, { scenario }]) => scenario[0])) {
+const byFile = Map.groupBy(chosen, ([, { scenario }]) => scenario[0])
+const lastFile = [...byFile.keys()].at(-1)
+
+for (const [file, rules] of byFile) {
   const tests = await testsOf(file)
   for (const [id, { scenario, fails }] of rules) {
     const found = tests.filter(({ name }) => name.endsWith(scenario[1]))
@@ -41,6 +44,7 @@ for (const [file, rules] of Map.groupBy(chosen, ([, { scenario }]) => scenario[0
     })
   }
 
-  test(`the failures in ${file} have left nothing behind`, () =>
+  if (process.env.RULE === undefined && file !== lastFile) continue
+  test(`the failures up to ${file} have left nothing behind`, () =>
     tests.find(({ name }) => name.endsWith(rules[0][1].scenario[1])).run())
 }

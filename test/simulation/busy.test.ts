@@ -246,7 +246,7 @@ function testStage(_: string, begin: Begin): void {
     expect(disturbance(world.trace.slice(start), servers)).toBe(null)
   })
 
-  test('a primary that stays busy past the limit is replaced', () => {
+  test('a primary that stays busy past the limit is replaced', { tags: 'release' }, () => {
     const stage = begin()
     send(stage, stage.primary, `LLEN ${longKey(stage.tag, 60_000)}`)
     const ms = msUntilReplaced(stage)
@@ -338,12 +338,20 @@ test('only a member may say that it is busy', () => {
   expect(client.replies).toEqual(['+OK', expect.stringMatching(/^-NOPERM REPLCONF BUSY is only for/)])
 })
 
-test.each([1, 4])('without the signal, a plan like that of seed %i breaks the rule calm', async seed => {
-  const plan = busyPlanOf(seed)
-  const setup = { ...plan.setup, nodeTimeoutMs: 500, directives: [...plan.setup.directives, 'busy-limit 0'] }
-  const faults = [{ atMs: 100, kind: 'long commands', ms: 1500, dice: 1 }]
-  expect((await runPlan({ ...plan, setup, faults } as AnyPlan)).broken).toEqual(['calm'])
-})
+test.each([1, 4])(
+  'without the signal, a plan like that of seed %i breaks the rule calm',
+  { tags: 'release' },
+  async seed => {
+    const plan = busyPlanOf(seed)
+    const setup = {
+      ...plan.setup,
+      nodeTimeoutMs: 500,
+      directives: [...plan.setup.directives, 'busy-limit 0'],
+    }
+    const faults = [{ atMs: 100, kind: 'long commands', ms: 1500, dice: 1 }]
+    expect((await runPlan({ ...plan, setup, faults } as AnyPlan)).broken).toEqual(['calm'])
+  },
+)
 
 test('stalls that follow each other share one connection to a watcher, which ends after them', () => {
   const stage = withSentinels('receipt')

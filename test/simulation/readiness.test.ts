@@ -154,11 +154,11 @@ describe.each(['no', 'receipt'])('with quorum-writes %s', mode => {
       expect(leader()).toBe(3 - odd)
     })
 
-    test('if none is ready, one is elected as soon', () => {
+    test('if none is ready, one is elected as soon', { tags: 'release' }, () => {
       expect(elected([1, 2])).toBeGreaterThan(0)
     })
 
-    test('one with less data is preferred only if it can fetch the rest', () => {
+    test('one with less data is preferred only if it can fetch the rest', { tags: 'release' }, () => {
       expect(elected([1], 2)).toBe(mode === 'no' ? 1 : 2)
     })
   })

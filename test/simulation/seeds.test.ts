@@ -11,8 +11,6 @@ const LAST_SEEDS = { async: 200, quorum: 100, proxy: 40, damage: 60, members: 60
 const PLANS = 2000
 /** These combine other modes, so `make test` leaves them to the long suite. */
 const COMBINED = ['busy', 'cluster-damage', 'cluster-quorum']
-/** CI replays a mode with sentinels and one with a cluster. */
-const REPLAYED = ['quorum', 'cluster']
 
 describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   const attempts = new Attempts()
@@ -32,7 +30,7 @@ describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   test('seed 1', COMBINED.includes(mode) ? { tags: 'long' } : {}, () => run(1, { documents: undefined }))
 
   test('seed 2 replays exactly after seed 3', {
-    tags: REPLAYED.includes(mode) ? 'long' : 'release',
+    tags: mode === 'quorum' ? 'long' : 'release',
   }, async () => {
     const changes = { documents: mode === 'quorum' ? 'slow' : undefined }
     const first = await run(2, changes)

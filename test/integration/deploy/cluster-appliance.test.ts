@@ -1,5 +1,5 @@
-/* `make up SHARDS=2` as a new user runs it, with its page in a real browser. */
-import { type ChildProcess, spawn } from 'node:child_process'
+/* `holdfast up --shards 2` as a new user runs it, with its page in a real browser. */
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -11,7 +11,6 @@ import { freePorts } from '../../support/free-port.ts'
 import { directory, holdfast, launch, mistake } from '../cli/tool.ts'
 import { up as upIn } from './running-up.ts'
 
-const root = join(import.meta.dirname, '../../..')
 const PATIENCE = { timeout: 120_000, interval: 1000 }
 const port = await freePorts(6)
 const busPort = await freePorts(6)
@@ -63,14 +62,8 @@ test('mistakes are named before anything starts', async () => {
 test('a cluster starts, heals itself, and goes on after nodes have lost their files', {
   tags: 'long',
 }, async () => {
-  const settings = [
-    'SHARDS=2',
-    `PORT=${port}`,
-    `BUS_PORT=${busPort}`,
-    `PROXY_PORT=${proxyPort}`,
-    `DATA=${data}`,
-  ]
-  await up(spawn('make', ['up', ...settings], { cwd: root }))
+  const ports = ['--port', port, '--bus-port', busPort, '--proxy-port', proxyPort]
+  await up(launch(['up', '--shards', 2, ...ports, '--set=warm-up=no'], { timeoutMs: 300_000 }).child)
   expect(
     table()
       .map(({ shard }) => shard)

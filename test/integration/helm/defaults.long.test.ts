@@ -87,7 +87,9 @@ const podTemplates = (objects = api.objects) =>
   )
 
 describe('a new release', () => {
-  test('gets both, and its notes begin with the URL and say how to get undo', async () => {
+  test('gets both, and its notes begin with the URL and say how to get undo', {
+    tags: 'release',
+  }, async () => {
     const notes = await install()
     expect(modes()).toBe('receipt proxy')
     expect(notes).toContain('NOTES:\nURL: redis://holdfast-proxy.default.svc.cluster.local:6379\n')
@@ -127,7 +129,7 @@ describe('a new release', () => {
     ['*', 'receipt proxy'],
     ['holdfast-proxy', 'receipt proxy'],
     ['holdfast-primary', 'receipt'],
-  ])('with a certificate for %s gets: %s', async (name, wanted) => {
+  ])('with a certificate for %s gets: %s', { tags: 'release' }, async (name, wanted) => {
     const files = new Certificates()
     onTestFinished(() => files.remove())
     files.make('tls', 'ca', { more: ['-addext', `subjectAltName=DNS:${name}.default.svc.cluster.local`] })
@@ -204,8 +206,10 @@ describe.each([
     await route(values)
     expect([facts(), manager.said]).toMatchObject([before, []])
   }
-  test('with TLS and backups', () => check({ 'tls.enabled': true, 'backup.to': 's3://bucket/shop' }))
-  test('without any mode', () => check({}, { ...NEITHER, 'server.sharedConfig': 'no' }))
+  test('with TLS and backups', { tags: 'release' }, () =>
+    check({ 'tls.enabled': true, 'backup.to': 's3://bucket/shop' }),
+  )
+  test('without any mode', { tags: 'release' }, () => check({}, { ...NEITHER, 'server.sharedConfig': 'no' }))
   test('a cluster', { tags: 'release' }, () => check({ 'cluster.enabled': true }))
 })
 
@@ -262,7 +266,7 @@ test('an installation that has never come up is still new, and still has to be r
 })
 
 function testKeeping(values: Values, wanted: string, chart: string): void {
-  test.each(['--reset-values', '--reuse-values'])('with %s', async flag => {
+  test.each(['--reset-values', '--reuse-values'])('with %s', { tags: 'release' }, async flag => {
     await install(values, chart)
     const before = request()
     await upgrade({}, flag)
@@ -272,7 +276,7 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
     expect([modes(), serverPod()]).toEqual([wanted, pod])
   })
 
-  test('after a rollback, and then over its volumes', async () => {
+  test('after a rollback, and then over its volumes', { tags: 'release' }, async () => {
     await install(values, chart)
     await upgrade(wanted === 'no' ? BOTH : NEITHER)
     expect(modes()).not.toBe(wanted)
@@ -311,7 +315,9 @@ test('over kept volumes, the proxy yields to other values, and quorum writes nam
   expect(modes()).toBe('receipt')
 })
 
-test('a rollback switches TLS on again, with the certificate that clients trust', async () => {
+test('a rollback switches TLS on again, with the certificate that clients trust', {
+  tags: 'release',
+}, async () => {
   await install({ 'tls.enabled': true })
   const before = binding(api.objects)
   await upgrade()
@@ -320,7 +326,7 @@ test('a rollback switches TLS on again, with the certificate that clients trust'
   expect(binding(api.objects)).toEqual(before)
 })
 
-test('once the volumes are deleted, a release is new again', async () => {
+test('once the volumes are deleted, a release is new again', { tags: 'release' }, async () => {
   await install(NEITHER)
   await helm('uninstall')
   manager.volume = null
@@ -328,7 +334,7 @@ test('once the volumes are deleted, a release is new again', async () => {
   expect(modes()).toBe('receipt proxy')
 })
 
-test("a release of another name takes over a cluster's volumes and mode", async () => {
+test("a release of another name takes over a cluster's volumes and mode", { tags: 'release' }, async () => {
   const values = {
     fullnameOverride: 'holdfast',
     'auth.enabled': false,
@@ -346,7 +352,9 @@ test("a release of another name takes over a cluster's volumes and mode", async 
   expect(modes(await manager.settle(api.objects))).toBe('fsync proxy')
 })
 
-test('a running cluster gets the proxy only when it asks, and then keeps it and its maxmemory', async () => {
+test('a running cluster gets the proxy only when it asks, and then keeps it and its maxmemory', {
+  tags: 'release',
+}, async () => {
   const nodeSelector = { pool: 'data' }
   const values = {
     cluster: { enabled: true, manager: { nodeSelector } },
@@ -442,12 +450,16 @@ describe('the memory request', () => {
     expect(find(objects, 'Pod', 'holdfast-restore').spec.containers[0].resources.requests.memory).toBe(wanted)
   })
 
-  test.each(['small', 'medium', 'large'])('draws no warning in the size %s', async size => {
-    const notes = await apply('install', NEW, {}, '-f', join(NEW, `sizes/${size}.yaml`))
-    expect(notes).not.toContain('WARNING')
-  })
+  test.each(['small', 'medium', 'large'])(
+    'draws no warning in the size %s',
+    { tags: 'release' },
+    async size => {
+      const notes = await apply('install', NEW, {}, '-f', join(NEW, `sizes/${size}.yaml`))
+      expect(notes).not.toContain('WARNING')
+    },
+  )
 
-  test('that is smaller stays, with a warning, until maxmemory changes', async () => {
+  test('that is smaller stays, with a warning, until maxmemory changes', { tags: 'release' }, async () => {
     await install({ 'server.resources.requests.memory': '512Mi' })
     expect(await upgrade()).toContain('requests 512Mi of memory, which is less than its maxmemory')
     expect(await upgrade({ 'server.maxmemory': '600mb' })).not.toContain('WARNING')
@@ -455,7 +467,9 @@ describe('the memory request', () => {
   })
 })
 
-test('a cache evicts and has no volumes, and no release changes between a cache and a store', async () => {
+test('a cache evicts and has no volumes, and no release changes between a cache and a store', {
+  tags: 'release',
+}, async () => {
   await install({ cache: true })
   expect(modes()).toBe('no proxy')
   expect(JSON.stringify(api.objects)).toContain('allkeys-lru\\ncache-mode yes\\nappendonly no\\nsave \\"\\"')

@@ -313,6 +313,6 @@ function testFailovers(named: 'sentinel' | 'server'): void {
 }
 
 describe('follow.host is a sentinel', () => testFailovers('sentinel'))
-describe('follow.host is a server that sentinels watch', () => testFailovers('server'))
+describe('follow.host is a server that sentinels watch', { tags: 'release' }, () => testFailovers('server'))
 describe('the defaults, and a takeover that was interrupted', () => testTakeover(false))
 describe('TLS of two authorities, quorum writes and backups', { tags: 'release' }, () => testTakeover(true))

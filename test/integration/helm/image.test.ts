@@ -4,22 +4,12 @@
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import {
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-} from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { freePort } from '../../support/free-port.ts'
 import { node } from '../../support/programs.ts'
 import { scratchDirectory } from '../../support/scratch.ts'
-import { isReleaseSuite } from '../../support/suite.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const image = scratchDirectory('holdfast-image-')
@@ -110,11 +100,6 @@ function build(): string {
       if (word === 'WORKDIR') mkdirSync((cwd = join(directory, rest)), { recursive: true })
       if (word === 'COPY') copy(rest, cwd, directories)
       if (word !== 'RUN') continue
-      // The checkout's packages come from the same command and lock file.
-      if (rest.startsWith('npm ci --ignore-scripts') && !isReleaseSuite) {
-        symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
-        continue
-      }
       // Only root can set the owner of the volume's directory.
       const own = isRoot ? rest : rest.replace(/-[og] \d+ /g, '')
       const command = own.replace(/ \/(?=\w)/g, ` ${directory}/`)

@@ -51,7 +51,9 @@ describe('an orderly end', () => {
     expect(await info(server, 'rdb_changes_since_last_save')).toBe('0')
   })
 
-  test('SHUTDOWN NOSAVE, or without save points, leaves what was saved before', async () => {
+  test('SHUTDOWN NOSAVE, or without save points, leaves what was saved before', {
+    tags: 'release',
+  }, async () => {
     const server = await start()
     await ask(server, 'SET', 'saved', 'yes')
     expect(await ask(server, 'SAVE')).toBe('+OK')
@@ -67,17 +69,23 @@ describe('an orderly end', () => {
     expect(readFileSync(dump(server))).toEqual(before)
   })
 
-  test.each(['SIGTERM', 'SIGINT'] as const)('%s saves when there are save points', async signal => {
-    const server = await start()
-    await ask(server, 'SET', 'a', '1')
-    process.kill(server.pid, signal)
-    await server.exited()
-    expect(server.exitCode).toBe(0)
-    await server.start()
-    expect(await ask(server, 'GET', 'a')).toBe('"1"')
-  })
+  test.each(['SIGTERM', 'SIGINT'] as const)(
+    '%s saves when there are save points',
+    { tags: 'release' },
+    async signal => {
+      const server = await start()
+      await ask(server, 'SET', 'a', '1')
+      process.kill(server.pid, signal)
+      await server.exited()
+      expect(server.exitCode).toBe(0)
+      await server.start()
+      expect(await ask(server, 'GET', 'a')).toBe('"1"')
+    },
+  )
 
-  test('during a background save the last file has the last word, and nothing is left behind', async () => {
+  test('during a background save the last file has the last word, and nothing is left behind', {
+    tags: 'release',
+  }, async () => {
     const server = await start()
     await populate(server, 200_000)
     await ask(server, 'BGSAVE')
@@ -110,7 +118,9 @@ describe('an orderly end', () => {
 })
 
 describe('a sudden end', () => {
-  test('kill -9 during BGSAVE leaves the old file, from which the next start has the old data', async () => {
+  test('kill -9 during BGSAVE leaves the old file, from which the next start has the old data', {
+    tags: 'release',
+  }, async () => {
     const server = await start()
     await populate(server, 50_000)
     expect(await ask(server, 'SAVE')).toBe('+OK')
@@ -151,7 +161,9 @@ describe('a sudden end', () => {
     expect(await ask(server, 'DBSIZE')).toBe(':0')
   })
 
-  test('FLUSHALL does not come back either when SHUTDOWN NOSAVE follows at once', async () => {
+  test('FLUSHALL does not come back either when SHUTDOWN NOSAVE follows at once', {
+    tags: 'release',
+  }, async () => {
     const server = await start()
     await populate(server, 1000)
     expect(await ask(server, 'SAVE')).toBe('+OK')
@@ -170,7 +182,9 @@ describe('while a large file loads', () => {
   const SLOWLY = ['--key-load-delay', '2000']
   const hurry = (server: ServerProcess) => ask(server, 'CONFIG', 'SET', 'key-load-delay', 0)
 
-  test('clients are told LOADING from the first moment on, and INFO how far it is', async () => {
+  test('clients are told LOADING from the first moment on, and INFO how far it is', {
+    tags: 'release',
+  }, async () => {
     const server = await start(...SLOWLY)
     await populate(server, KEYS)
     const before = await digest(server)
@@ -210,7 +224,7 @@ describe('while a large file loads', () => {
     expect(await digest(server)).toBe(before)
   })
 
-  test('an end does not save what is loaded by half', async () => {
+  test('an end does not save what is loaded by half', { tags: 'release' }, async () => {
     const server = await start(...SLOWLY)
     await populate(server, KEYS)
     expect(await shutDown(server, 'SAVE')).toBe(0)
@@ -232,7 +246,7 @@ describe('while a large file loads', () => {
     }
   })
 
-  test('a replica says that it is one', async () => {
+  test('a replica says that it is one', { tags: 'release' }, async () => {
     const server = await start('--replicaof', '127.0.0.1 1', ...SLOWLY)
     await populate(server, KEYS)
     expect(await shutDown(server, 'SAVE')).toBe(0)
@@ -286,7 +300,7 @@ test('a save under load holds one moment, here and in redis-server', { tags: 're
   expect(await digest(server)).toBe(await digest(redis))
 })
 
-test('the folder may change while a save runs, which ends where it began', async () => {
+test('the folder may change while a save runs, which ends where it began', { tags: 'release' }, async () => {
   const server = await start('--enable-protected-configs', 'yes')
   const other = newDirectory()
   await populate(server, 100_000)

@@ -157,7 +157,7 @@ test.each(['keys', 'no keys'])('indexes come back, though a shard with %s droppe
   expect(await indexesAt(false)).toEqual([])
 })
 
-test('a shard whose history has ended, or is gone, is named', async () => {
+test('a shard whose history has ended, or is gone, is named', { tags: 'release' }, async () => {
   const { world, b } = archiving()
   world.run(1500)
   world.store.faultFor = host => (host === b[0].host ? 'down' : null)

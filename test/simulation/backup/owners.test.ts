@@ -35,13 +35,17 @@ function asOfEarlierRelease({ objects }): void {
   }
 }
 
-test.each(['was empty', 'was not flushed'])('a shard that %s keeps the moment of the flush', async how => {
-  const { scene, servers, churn, precious } = cluster()
-  if (how !== 'was empty') churn(10)
-  for (const server of how === 'was empty' ? servers : [servers[0]]) scene.demand(server, 'FLUSHALL')
-  churn(25)
-  expect(await precious(LATEST, UNDO)).toBe('yes')
-})
+test.each(['was empty', 'was not flushed'])(
+  'a shard that %s keeps the moment of the flush',
+  { tags: 'release' },
+  async how => {
+    const { scene, servers, churn, precious } = cluster()
+    if (how !== 'was empty') churn(10)
+    for (const server of how === 'was empty' ? servers : [servers[0]]) scene.demand(server, 'FLUSHALL')
+    churn(25)
+    expect(await precious(LATEST, UNDO)).toBe('yes')
+  },
+)
 
 test('all shards keep the moment before one of them started empty', async () => {
   const { world, servers, churn, precious } = cluster('appendonly no')
@@ -55,7 +59,9 @@ test('all shards keep the moment before one of them started empty', async () => 
   expect(await precious(beforeMs)).toBe('yes')
 })
 
-test('a cluster that is wiped in place reads its former history, and keeps it for the retention', async () => {
+test('a cluster that is wiped in place reads its former history, and keeps it for the retention', {
+  tags: 'release',
+}, async () => {
   const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 60s')
   const [former, stopMs] = [store.names(''), world.time.now]
   for (const server of servers) {
@@ -71,21 +77,25 @@ test('a cluster that is wiped in place reads its former history, and keeps it fo
   expect(former.filter(name => store.objects.has(name))).toEqual([])
 })
 
-test.each(['this release', '0.3.0'])('a second cluster leaves a stopped one of %s alone', async release => {
-  const { scene, world, servers, store, precious } = cluster()
-  for (const server of servers) server.kill()
-  world.run(100)
-  if (release === '0.3.0') asOfEarlierRelease(store)
-  const names = store.names('')
-  const staging = scene.addServer(BRIEF)
-  staging.boot()
-  world.run(500)
-  scene.demand(staging, 'CLUSTER ADDSLOTSRANGE 0 16383')
-  for (let n = 0; n < 70; n++, world.run(1000)) scene.ask(staging, `SET ${KEY} staging`)
-  expect(store.names('')).toEqual(expect.arrayContaining(names))
-  expect(await precious(LATEST)).toBe('yes')
-  await expect(restored(world)).rejects.toThrow('choose one with --history')
-})
+test.each(['this release', '0.3.0'])(
+  'a second cluster leaves a stopped one of %s alone',
+  { tags: 'release' },
+  async release => {
+    const { scene, world, servers, store, precious } = cluster()
+    for (const server of servers) server.kill()
+    world.run(100)
+    if (release === '0.3.0') asOfEarlierRelease(store)
+    const names = store.names('')
+    const staging = scene.addServer(BRIEF)
+    staging.boot()
+    world.run(500)
+    scene.demand(staging, 'CLUSTER ADDSLOTSRANGE 0 16383')
+    for (let n = 0; n < 70; n++, world.run(1000)) scene.ask(staging, `SET ${KEY} staging`)
+    expect(store.names('')).toEqual(expect.arrayContaining(names))
+    expect(await precious(LATEST)).toBe('yes')
+    await expect(restored(world)).rejects.toThrow('choose one with --history')
+  },
+)
 
 /** Starts the stopped servers' files at other addresses. Returns how to go back, as if from a copy. */
 function elsewhere(scene, servers) {
@@ -108,7 +118,9 @@ function elsewhere(scene, servers) {
   }
 }
 
-test('a copy of the directories of a stopped cluster has its own history, and deletes none', async () => {
+test('a copy of the directories of a stopped cluster has its own history, and deletes none', {
+  tags: 'release',
+}, async () => {
   const { scene, world, servers, store, churn, folder, precious } = cluster('enable-protected-configs yes')
   const flush = () => {
     for (const server of servers) scene.demand(server, 'FLUSHALL')
@@ -233,18 +245,22 @@ test('a shard that is added to a copy does not join it to the original', async (
   expect(head.folders.map(({ name }) => name.length).sort()).toEqual([40, 49, 49])
 })
 
-test.each([1, 2])('a cluster of which %d shards move keeps its history for the retention', async count => {
-  const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 40s')
-  const [former, stopMs] = [folder(), world.time.now]
-  for (const server of servers.slice(0, count)) server.kill()
-  elsewhere(scene, servers.slice(0, count))
-  churn(count === 1 ? 3 : 20)
-  expect(await precious(stopMs)).toBe('yes')
-  expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
-  churn(70)
-  expect(store.names(`${former}/`)).toEqual([])
-  expect((await restored(world)).keys).toBe(3)
-})
+test.each([1, 2])(
+  'a cluster of which %d shards move keeps its history for the retention',
+  { tags: 'release' },
+  async count => {
+    const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 40s')
+    const [former, stopMs] = [folder(), world.time.now]
+    for (const server of servers.slice(0, count)) server.kill()
+    elsewhere(scene, servers.slice(0, count))
+    churn(count === 1 ? 3 : 20)
+    expect(await precious(stopMs)).toBe('yes')
+    expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
+    churn(70)
+    expect(store.names(`${former}/`)).toEqual([])
+    expect((await restored(world)).keys).toBe(3)
+  },
+)
 
 test('a cluster goes on in the folders of 0.3.0, and keeps their undo point', async () => {
   const { scene, world, servers, store, churn, precious } = cluster()
@@ -282,7 +298,7 @@ test.each([
   ['with a stop', 3, 0],
   ['while the store is down', 3, 1],
   ['and a restart while the store is down', 1, 2],
-])('the history of 0.3.0 goes on after an upgrade %s', async (how, count, starts) => {
+])('the history of 0.3.0 goes on after an upgrade %s', { tags: 'release' }, async (how, count, starts) => {
   const { world, servers, store, churn, precious, history } = earlierRelease(count, how.includes('rolling'))
   store.faultFor = () => (starts > 0 ? 'down' : null)
   for (let n = 0; n < Math.max(1, starts); n++, world.run(3000)) {

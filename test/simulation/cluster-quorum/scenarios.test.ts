@@ -50,7 +50,7 @@ describe('the mode', () => {
     expect(it.ask(b, `INCR ${KEY}`)).toBe(':2')
   })
 
-  test('waits for a record, and names the command that makes it', async () => {
+  test('waits for a record, and names the command that makes it', { tags: 'release' }, async () => {
     const running = new Scene(1, [])
     const command = '"holdfast members found"'
     expect(running.ask(running.a[0], 'CONFIG SET quorum-writes receipt')).toContain(command)
@@ -219,7 +219,9 @@ describe('members and their shard', () => {
     expect([it.ask(a, `SET ${KEY} 1`), it.ask(b, 'SET a 1')]).toEqual(['+OK', '+OK'])
   })
 
-  test('no member migrates to a primary without replicas, or follows its last slot', () => {
+  test('no member migrates to a primary without replicas, or follows its last slot', {
+    tags: 'release',
+  }, () => {
     const it = new Scene(2)
     const [a] = it.a
     const [b, ...ofB] = it.b
@@ -247,7 +249,9 @@ describe('members and their shard', () => {
 })
 
 describe('slots that move', () => {
-  test('a successor that has missed a whole migration does not take the slot back', () => {
+  test('a successor that has missed a whole migration does not take the slot back', {
+    tags: 'release',
+  }, () => {
     const it = new Scene(2)
     const [a, , late] = it.a
     const [b] = it.b
@@ -265,25 +269,29 @@ describe('slots that move', () => {
     expect(it.ask(b, `GET ${KEY}`)).toBe(ONE)
   })
 
-  test.each(['source', 'target'])('nothing is lost if the %s dies while the slot is claimed', side => {
-    const it = new Scene(2)
-    const [source, target] = [it.a[0], it.b[0]]
-    const writer = new Writer(it, KEY, 10)
-    it.world.run(100)
-    it.migrate(source, target)
-    it.reach(() => clusterOf(target).topology.isOfOurShard(SLOT))
-    const victim = side === 'source' ? source : target
-    it.isolate(victim)
-    const reply = it.ask(target, `SADD ${KEY} early`)
-    victim.kill()
-    it.successorOf(victim)
-    it.heal()
-    writer.stop()
-    it.until(() => writer.isStopped && it.a.every(({ node }) => node.server.keyspace.keys() === 0))
-    const members = it.ask(it.leaderOf(1)!, `SMEMBERS ${KEY}`)!
-    expect([writer.missingFrom(members), reply]).toEqual([[], side === 'source' ? ':1' : null])
-    expect(members.includes('early')).toBe(side === 'source')
-  })
+  test.each(['source', 'target'])(
+    'nothing is lost if the %s dies while the slot is claimed',
+    { tags: 'release' },
+    side => {
+      const it = new Scene(2)
+      const [source, target] = [it.a[0], it.b[0]]
+      const writer = new Writer(it, KEY, 10)
+      it.world.run(100)
+      it.migrate(source, target)
+      it.reach(() => clusterOf(target).topology.isOfOurShard(SLOT))
+      const victim = side === 'source' ? source : target
+      it.isolate(victim)
+      const reply = it.ask(target, `SADD ${KEY} early`)
+      victim.kill()
+      it.successorOf(victim)
+      it.heal()
+      writer.stop()
+      it.until(() => writer.isStopped && it.a.every(({ node }) => node.server.keyspace.keys() === 0))
+      const members = it.ask(it.leaderOf(1)!, `SMEMBERS ${KEY}`)!
+      expect([writer.missingFrom(members), reply]).toEqual([[], side === 'source' ? ':1' : null])
+      expect(members.includes('early')).toBe(side === 'source')
+    },
+  )
 
   test('a slot that SETSLOT has opened stays open through failovers at both ends', () => {
     const it = new Scene(2)

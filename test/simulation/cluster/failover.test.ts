@@ -61,7 +61,7 @@ test('a node timeout below a tick fails no node that answers', () => {
   expect(shards.servers.map(logOf).join()).not.toContain('as failing')
 })
 
-test('the replica with the most data wins', () => {
+test('the replica with the most data wins', { tags: 'release' }, () => {
   const { shards, world, key, a, ofA, secondOfA } = formed({ servers: 7 })
   const [ahead, behind] = idOf(ofA) > idOf(secondOfA) ? [ofA, secondOfA] : [secondOfA, ofA]
   behind.node.replication.link.client!.transport.pause(true)

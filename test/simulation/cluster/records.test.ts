@@ -213,13 +213,13 @@ test('a cluster without an ID is adopted under writes, and then refuses a strang
   await expect(useTool(it, op => addShard(op, [at(stranger)]))).rejects.toThrow('deployment-id other')
 })
 
-test('a new cluster with quorum writes and without an ID gets one', async () => {
+test('a new cluster with quorum writes and without an ID gets one', { tags: 'release' }, async () => {
   const it = await new Scene('receipt', ['deployment-id ""']).create()
   for (const group of it.groups) it.expectVoters(group)
   expect(new Set(it.servers.map(({ node }) => node.deployment.id)).size).toBe(1)
 })
 
-test('what would cost one shard its majority changes none', async () => {
+test('what would cost one shard its majority changes none', { tags: 'release' }, async () => {
   const it = await new Scene('receipt').create()
   const [a, b, , ofB] = it.servers as [Machine, Machine, Machine, Machine]
   await expect(it.members('remove', [a])).rejects.toThrow('would have 2 voters')

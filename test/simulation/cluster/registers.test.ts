@@ -80,13 +80,17 @@ describe('a leader', () => {
     ])
   })
 
-  test.each([1, 2, 3, 4])('does not follow its replica after that has been reset (seed %i)', seed => {
-    const { shards, world, key, a, ofA } = formed({ servers: 4, nodeTimeoutMs: 1000 }, seed)
-    shards.demand(a, `SET ${key} v`)
-    shards.demand(ofA, 'CLUSTER RESET')
-    world.run(1500)
-    expect(shards.ask(a, `EXISTS ${key}`)).toBe(':1')
-  })
+  test.each([1, 2, 3, 4])(
+    'does not follow its replica after that has been reset (seed %i)',
+    { tags: 'release' },
+    seed => {
+      const { shards, world, key, a, ofA } = formed({ servers: 4, nodeTimeoutMs: 1000 }, seed)
+      shards.demand(a, `SET ${key} v`)
+      shards.demand(ofA, 'CLUSTER RESET')
+      world.run(1500)
+      expect(shards.ask(a, `EXISTS ${key}`)).toBe(':1')
+    },
+  )
 })
 
 describe('an operator', () => {
@@ -233,7 +237,7 @@ test('a source offers nothing while its replica may have replaced it', () => {
 })
 
 describe("Redis's rule", () => {
-  test('ends with the last node that needs it, while failovers and writes go on', () => {
+  test('ends with the last node that needs it, while failovers and writes go on', { tags: 'release' }, () => {
     const { shards, world, key, a, ofA } = formed({ isMixed: true, nodeTimeoutMs: 1000 })
     const writer = new Writer(shards, key, 3)
     for (const server of shards.servers) {

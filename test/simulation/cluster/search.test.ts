@@ -194,7 +194,7 @@ test('a query fails if its index is dropped between two of its rounds', () => {
   expect(reader.replies).toEqual(['-ERR The index was dropped or its data replaced while the query ran'])
 })
 
-test('queries find two primaries that have exchanged their addresses', () => {
+test('queries find two primaries that have exchanged their addresses', { tags: 'release' }, () => {
   const shards = new Searched(8, 3).fill()
   const [a, b, c] = shards.servers as [Machine, Machine, Machine]
   const query = 'FT.SEARCH i * LIMIT 0 0'

@@ -65,7 +65,7 @@ test('values of every type arrive as they are, with the changes meanwhile, also 
 test.each([
   ['noeviction', 'IDLETIME'],
   ['allkeys-lfu', 'FREQ'],
-])('with %s, a key keeps its %s, and a consumer its times', (policy, use) => {
+])('with %s, a key keeps its %s, and a consumer its times', { tags: 'release' }, (policy, use) => {
   const scene = new Scene(3, [`maxmemory-policy ${policy}`, 'lfu-log-factor 0', 'lfu-decay-time 0'])
   const { source, target } = scene
   const keys = ['{b}small', '{b}long', '{b}set', '{b}stream']
@@ -192,30 +192,34 @@ describe('a migration is rolled back, and can be repeated', () => {
 test.each([
   ['target', 'no room for more data'],
   ['source', 'no room for copies'],
-] as const)('a migration fails if the arena of its %s ends, and can be repeated', (end, message) => {
-  const scene = new Scene(3)
-  const { source, target } = scene
-  const { arena } = scene[end].node.server.keyspace
-  const pushes = times(3000, () => `RPUSH {b}list x ${'y'.repeat(2000)}`)
-  scene.load(source, pushes)
-  scene.begin()
-  if (end === 'target') {
-    scene.until(() => scene.keysOf(target) > 0)
-    arena.confine(0)
-  } else {
-    scene.reach(source, 'snapshotting')
-    arena.confine(10 << 20)
-    expect(scene.ask(source, 'LREM {b}list 0 x')).toBe(':3000')
-  }
-  scene.until(() => scene.job(source)!.isOver && scene.job(target)!.state === 'failed')
-  expect(scene.job(source)!.message).toContain(message)
-  expect([scene.keysOf(source), scene.keysOf(target)]).toEqual([1, 0])
-  const before = dataOf(source)
-  arena.confine(999 << 20)
-  scene.begin()
-  scene.reach(source, 'success')
-  expect(dataOf(target)).toEqual(before)
-})
+] as const)(
+  'a migration fails if the arena of its %s ends, and can be repeated',
+  { tags: 'release' },
+  (end, message) => {
+    const scene = new Scene(3)
+    const { source, target } = scene
+    const { arena } = scene[end].node.server.keyspace
+    const pushes = times(3000, () => `RPUSH {b}list x ${'y'.repeat(2000)}`)
+    scene.load(source, pushes)
+    scene.begin()
+    if (end === 'target') {
+      scene.until(() => scene.keysOf(target) > 0)
+      arena.confine(0)
+    } else {
+      scene.reach(source, 'snapshotting')
+      arena.confine(10 << 20)
+      expect(scene.ask(source, 'LREM {b}list 0 x')).toBe(':3000')
+    }
+    scene.until(() => scene.job(source)!.isOver && scene.job(target)!.state === 'failed')
+    expect(scene.job(source)!.message).toContain(message)
+    expect([scene.keysOf(source), scene.keysOf(target)]).toEqual([1, 0])
+    const before = dataOf(source)
+    arena.confine(999 << 20)
+    scene.begin()
+    scene.reach(source, 'success')
+    expect(dataOf(target)).toEqual(before)
+  },
+)
 
 test('requests wait while the target of a handover is cut off, and no other requests do', () => {
   const scene = new Scene(3)
@@ -258,6 +262,7 @@ describe.each([false, true])('what the target has acknowledged stays (mixed: %s)
 
   test.each(['has other slots', 'has no other'])(
     'if the source takes a higher epoch, and the target %s',
+    { tags: 'release' },
     kind => {
       const scene = new Scene(3, [], 1, isMixed)
       const target = kind === 'has no other' ? scene.join() : scene.target
@@ -287,7 +292,7 @@ describe.each([false, true])('what the target has acknowledged stays (mixed: %s)
     expect(client.replies).toEqual([`-MOVED ${SLOT} ${target.host}:${PORT}`])
   })
 
-  test('if it dies, and its replica has the keys but has not heard of the claim', () => {
+  test('if it dies, and its replica has the keys but has not heard of the claim', { tags: 'release' }, () => {
     const scene = new Scene(6, [], 1, isMixed)
     const { target, servers, world } = scene
     const replica = servers[4]!
@@ -343,6 +348,7 @@ test('an export ends as soon as its silent target has been replaced', () => {
 
 test.each([false, true])(
   'an offer to a dead node is named, and ends when that is removed (mixed: %s)',
+  { tags: 'release' },
   async isMixed => {
     const scene = new Scene(3, [], 1, isMixed)
     const { source, world } = scene
@@ -480,6 +486,7 @@ test('SYNCSLOTS runs nothing but permitted writes to the slots that it imports',
 
 test.each(times(Number(process.env.MIGRATION_SEEDS ?? 6), n => n + 1))(
   'one shard has all keys, whichever end is killed or fails over, and when (seed %i)',
+  { tags: 'release' },
   seed => {
     const scene = new Scene(6, [], seed, seed % 6 > 2)
     const { world, servers } = scene

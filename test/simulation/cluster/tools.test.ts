@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { create } from '../../../cli/jobs/cluster/grow.ts'
 import { transact } from '../../../cli/jobs/cluster/job.ts'
 import { recover } from '../../../cli/jobs/cluster/recover.ts'
+import { PACKET_TYPES } from '../../../server/cluster/bus/packet.ts'
 import { VirtualClient } from '../world/client.ts'
 import { formed } from './formed.ts'
 import { ghostsAmong, movementAmong, primaryIdOf } from './observer.ts'
@@ -24,6 +25,20 @@ test('fix gathers the keys of a slot that is open to two nodes, and keeps the co
   expect(movementAmong(shards.servers)).toBe(null)
   const values = shards.ask(shards.owner(key)!, `MGET {${key}}1 {${key}}2 {${key}}3`)
   expect(values?.match(/[a-z]+/g)).toEqual(['kept', 'moved', 'only'])
+})
+
+test('fix waits while the target of an open slot refuses SETSLOT, because its replica may take over', async () => {
+  const { shards, key, a, b, ofB } = formed({ directives: ['enable-debug-command yes'] })
+  const slot = slotOf(key)
+  shards.demand(b, `CLUSTER SETSLOT ${slot} IMPORTING ${idOf(a)}`)
+  shards.demand(a, `CLUSTER SETSLOT ${slot} MIGRATING ${idOf(b)}`)
+  // The replica hears no votes.
+  shards.demand(ofB, `DEBUG DROP-CLUSTER-PACKET-FILTER ${PACKET_TYPES.indexOf('auth-ack')}`)
+  shards.demand(ofB, 'CONFIG SET cluster-manual-failover-timeout 100')
+  shards.demand(ofB, 'CLUSTER FAILOVER FORCE')
+  shards.world.run(20)
+  await useTool(shards, cluster => recover(cluster, []))
+  expect([movementAmong(shards.servers), shards.owner(key)]).toEqual([null, b])
 })
 
 test('fix gives an emptied primary its place, although the failover has not happened yet', async () => {

@@ -195,7 +195,7 @@ test.each([
   ['all disks hang', [], 3],
   ['no majority has a better disk', [], 2],
   ['disk-stall-timeout is 0', ['disk-stall-timeout 0'], 1],
-])('the primary stays if %s', (_, directives, hung) => {
+])('the primary stays if %s', { tags: 'release' }, (_, directives, hung) => {
   const it = appliance(['quorum-writes receipt', ...directives])
   for (const { disk } of it.servers.slice(0, hung)) disk.hangs = 'at a sync'
   it.world.run(8000)

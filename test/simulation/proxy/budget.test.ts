@@ -171,14 +171,18 @@ test.each([
   ['auto', 'through the proxy', false],
   ['auto', 'at the primary', true],
   ['0', 'through the proxy', true],
-])('with the budget %s and clients that come %s, buffers evict keys: %s', (budget, way, evicts) => {
-  // A server with a `deployment-id`, which quorum writes need, has the budget from its start.
-  const it = startCache(way, 200_000, budget, '', 'no')
-  const [client] = it.crowd(1)
-  client.write('GET hot\r\n'.repeat(10))
-  it.repliesOf([client], 10)
-  expect(it.losses().keys > 0).toBe(evicts)
-})
+])(
+  'with the budget %s and clients that come %s, buffers evict keys: %s',
+  { tags: 'release' },
+  (budget, way, evicts) => {
+    // A server with a `deployment-id`, which quorum writes need, has the budget from its start.
+    const it = startCache(way, 200_000, budget, '', 'no')
+    const [client] = it.crowd(1)
+    client.write('GET hot\r\n'.repeat(10))
+    it.repliesOf([client], 10)
+    expect(it.losses().keys > 0).toBe(evicts)
+  },
+)
 
 test('the requests that wait for room run although their client has left', () => {
   const it = startCache('through the proxy', 200_000)
@@ -211,7 +215,7 @@ test.each([
   expect(it.proxy.node.stats.resumptions).toBeGreaterThanOrEqual(20)
 })
 
-test('a proxy over its budget closes clients that do not read', () => {
+test('a proxy over its budget closes clients that do not read', { tags: 'release' }, () => {
   const it = startCache('through the proxy', 500_000, 'auto', 'client-buffer-budget 1mb')
   const [other, ...stopped] = it.crowd(9)
   for (const client of stopped) {

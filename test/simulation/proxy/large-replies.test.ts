@@ -232,7 +232,7 @@ test('a job of 1 MiB arrives whole after a part has, and its memory is freed', (
 test.each([
   ['a script has made', "EVAL redis.call('INCR','n');return(string.rep('x',600000)) 0"],
   ['would come in pieces', 'SPOP s 20000'],
-])("a write's reply that %s is logged", (_, line) => {
+])("a write's reply that %s is logged", { tags: 'release' }, (_, line) => {
   const it = start()
   const client = it.connect(`SADD s ${Array.from({ length: 20_000 }, (_, i) => `m${i}`).join(' ')}`)
   it.unheard(client, line)

@@ -217,7 +217,7 @@ test.each(['in flight', 'in the outage'])('a subscription counts from when it wa
   )
 })
 
-test('subscriptions that arrive during a long replay count from their arrival', () => {
+test('subscriptions that arrive during a long replay count from their arrival', { tags: 'release' }, () => {
   const it = start('receipt', ['appendonly no'])
   const client = it.connect('SUBSCRIBE a')
   it.deafen()
@@ -435,6 +435,7 @@ test('an accepted loss closes it', () => {
 
 test.each([['SUBSCRIBE a'], ['CLIENT TRACKING ON']])(
   'silence lasts no longer than hold-timeout: %s',
+  { tags: 'release' },
   line => {
     const it = start('receipt', [], 'hold-timeout 2000')
     const client = it.connect('HELLO 3', line)

@@ -130,7 +130,7 @@ test.each([
   ['an asynchronous write', 'no', [], ['GET n', 'INCR n'], 'unknown-outcome'],
   ['an asynchronous transaction', 'no', ['MULTI', 'INCR n'], ['EXEC'], 'unknown-outcome'],
   ['replies that are off', 'receipt', [], ['CLIENT REPLY OFF', 'INCR n'], 'state'],
-] as const)('it closes instead of guessing: %s', (_, mode, before, inFlight, reason) => {
+] as const)('it closes instead of guessing: %s', { tags: 'release' }, (_, mode, before, inFlight, reason) => {
   const it = start(mode)
   const [client, reader] = [it.connect(...before), it.connect()]
   it.unheard(client, ...inFlight)
@@ -258,7 +258,9 @@ test("only a login with the right names an address, and it does not become the c
     expect(it.ask(`PROXY ATTACH ${text}`)).toBe('-ERR syntax error')
 })
 
-test('a request blocks beyond hold-timeout, unless the proxy is cut off from the primary', () => {
+test('a request blocks beyond hold-timeout, unless the proxy is cut off from the primary', {
+  tags: 'release',
+}, () => {
   const it = start('receipt', [], 'hold-timeout 2000')
   it.connect().send('BLPOP q 0')
   it.world.run(5000)

@@ -83,20 +83,24 @@ class Scene extends Trio {
 }
 
 describe.each(['receipt', 'no'])('with quorum-writes %s', mode => {
-  test.each(['kill', 'losePower'])('a replica continues after %s, far behind the backlog', fault => {
-    const it = new Scene(mode, 'aof-timestamp-enabled yes')
-    const [a, b] = it.servers
-    for (let round = 0; round < 3; round++) {
-      const { end } = b.node.server.replicationLog
-      b[fault]()
-      // A host without power closes no connection, for which the log would stay in memory.
-      it.ask(a, 'CLIENT KILL TYPE replica')
-      it.write(a, 60)
-      expect(a.node.server.replicationLog.start).toBeGreaterThan(end)
-      b.boot()
-      expect(it.settle(a)).toBe(0)
-    }
-  })
+  test.each(['kill', 'losePower'])(
+    'a replica continues after %s, far behind the backlog',
+    { tags: 'release' },
+    fault => {
+      const it = new Scene(mode, 'aof-timestamp-enabled yes')
+      const [a, b] = it.servers
+      for (let round = 0; round < 3; round++) {
+        const { end } = b.node.server.replicationLog
+        b[fault]()
+        // A host without power closes no connection, for which the log would stay in memory.
+        it.ask(a, 'CLIENT KILL TYPE replica')
+        it.write(a, 60)
+        expect(a.node.server.replicationLog.start).toBeGreaterThan(end)
+        b.boot()
+        expect(it.settle(a)).toBe(0)
+      }
+    },
+  )
 
   test.each([
     [1, 1000, 0],

@@ -125,7 +125,7 @@ test('a blocked pop, an open transaction and a script follow their slot', () => 
   expect(reasons()).toEqual([])
 })
 
-test('a blocked read of a series follows its slot', () => {
+test('a blocked read of a series follows its slot', { tags: 'release' }, () => {
   const { connect, move, scene, world } = start()
   const writer = connect(`TS.ADD ${A} 1 1 LABELS a x`, `TS.ADD ${B} 1 1 LABELS b y`)
   const reader = connect()
@@ -141,7 +141,9 @@ test('a blocked read of a series follows its slot', () => {
   expect(writer.ask(`TS.NRANGE 2 ${A} ${B} - +`)).toMatch(/^-CROSSSLOT/)
 })
 
-test('a query by labels leaves out the copy that a failed move has left at its target', () => {
+test('a query by labels leaves out the copy that a failed move has left at its target', {
+  tags: 'release',
+}, () => {
   const { connect, scene } = start()
   const [source, target] = [scene.owner(A)!, scene.owner(B)!]
   const clients = [connect(`TS.ADD ${B} 1 1 LABELS a kept`), connect(), connect()]

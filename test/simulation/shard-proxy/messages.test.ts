@@ -80,6 +80,7 @@ test.each([A, C])('without quorum writes, a failure of the shard of %s closes a 
 
 test.each(['SUBSCRIBE news', 'PSUBSCRIBE *'])(
   'after %s, a failover of another shard closes nothing',
+  { tags: 'release' },
   line => {
     const it = start()
     const subscriber = it.connect(line)
@@ -90,12 +91,16 @@ test.each(['SUBSCRIBE news', 'PSUBSCRIBE *'])(
   },
 )
 
-test.each([A, C])('a failover of the shard of %s closes a subscriber that may lack notifications', key => {
-  const it = start('', ['notify-keyspace-events KA'])
-  const [notified, plain] = [it.connect('PSUBSCRIBE *'), it.connect('SUBSCRIBE news')]
-  fail(it, key)
-  expect([outcome(it, notified), plain.isClosed]).toEqual([['', 'missed-messages'], false])
-})
+test.each([A, C])(
+  'a failover of the shard of %s closes a subscriber that may lack notifications',
+  { tags: 'release' },
+  key => {
+    const it = start('', ['notify-keyspace-events KA'])
+    const [notified, plain] = [it.connect('PSUBSCRIBE *'), it.connect('SUBSCRIBE news')]
+    fail(it, key)
+    expect([outcome(it, notified), plain.isClosed]).toEqual([['', 'missed-messages'], false])
+  },
+)
 
 test('a message that a failover undoes reaches the clients of other nodes only when it is repeated', () => {
   const it = start()
@@ -238,7 +243,9 @@ test('a subscription that waits for a failover is closed when a message has cros
   expect(outcome(it, late)).toEqual(['', 'missed-messages'])
 })
 
-test('a subscriber stays while other slots move, but not if that of its shard channel does', () => {
+test('a subscriber stays while other slots move, but not if that of its shard channel does', {
+  tags: 'release',
+}, () => {
   const { connect, move, scene, world } = start()
   const [plain, sharded] = [connect('SUBSCRIBE news'), connect(`SSUBSCRIBE ${A}`)]
   move(A, scene.owner(B)!)
@@ -269,7 +276,9 @@ test.each([
   expect(outcome(it, subscriber)).toEqual(['', 'missed-messages'])
 })
 
-test('a move of slot 0 closes the subscribers, and its new shard keeps the messages', () => {
+test('a move of slot 0 closes the subscribers, and its new shard keeps the messages', {
+  tags: 'release',
+}, () => {
   const it = start()
   const { connect, move, scene, world } = it
   const [first, publisher] = [connect('SUBSCRIBE news'), connect('PUBLISH news 1')]

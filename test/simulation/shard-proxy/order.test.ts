@@ -76,12 +76,16 @@ describe('with pipeline-order release', () => {
 test.each([
   ['connection', 2],
   ['release', 0],
-])('with pipeline-order %s, %i requests count as delayed by the order', (order, count) => {
-  const { all, connect, proxy } = start(`pipeline-order ${order}`)
-  all(connect(`GET ${A}`, `GET ${B}`), `SET ${A} 1`, `SET ${B} 1`, `GET ${A}`, `GET ${B}`, `DEL ${A}`)
-  all(connect(), 'PUBLISH news 1', `GET ${C}`)
-  expect(proxy.node.stats.orderWaits).toBe(count)
-})
+])(
+  'with pipeline-order %s, %i requests count as delayed by the order',
+  { tags: 'release' },
+  (order, count) => {
+    const { all, connect, proxy } = start(`pipeline-order ${order}`)
+    all(connect(`GET ${A}`, `GET ${B}`), `SET ${A} 1`, `SET ${B} 1`, `GET ${A}`, `GET ${B}`, `DEL ${A}`)
+    all(connect(), 'PUBLISH news 1', `GET ${C}`)
+    expect(proxy.node.stats.orderWaits).toBe(count)
+  },
+)
 
 describe('within one slot', () => {
   const twice = (key: string) => ['MULTI', `INCR ${key}`, `INCR {${key}}2`, 'EXEC']

@@ -40,7 +40,7 @@ function startPair() {
 
 const ALL = [A, B, C].map(key => `message __redis__:invalidate ${key}`)
 
-test('the receiver hears of the keys of every shard, while it is subscribed', () => {
+test('the receiver hears of the keys of every shard, while it is subscribed', { tags: 'release' }, () => {
   const it = startPair()
   it.track()
   expect(it.changeAll()).toEqual([])
@@ -49,7 +49,7 @@ test('the receiver hears of the keys of every shard, while it is subscribed', ()
   expect(it.changeAll()).toEqual(ALL)
 })
 
-test('the ID that CLIENT LIST shows for a subscriber names it too', () => {
+test('the ID that CLIENT LIST shows for a subscriber names it too', { tags: 'release' }, () => {
   const it = startPair()
   it.receiver.ask('SUBSCRIBE __redis__:invalidate')
   it.track(/id=(\d+) .* flags=P/.exec(it.reader.ask('CLIENT LIST')!)![1])
@@ -62,7 +62,7 @@ test('a connection to one node cannot be the receiver', () => {
   expect(reader.ask(`CLIENT TRACKING ON REDIRECT ${direct.ask('CLIENT ID')!.slice(1)}`)).toBe(UNKNOWN)
 })
 
-test('tracking does not begin while the receiver is out of reach of a shard', () => {
+test('tracking does not begin while the receiver is out of reach of a shard', { tags: 'release' }, () => {
   const it = startPair()
   it.world.network.cut(it.unknowing().host, it.other.host)
   expect([it.reader.ask(`CLIENT TRACKING ON REDIRECT ${it.id}`), it.reasons()]).toEqual([null, ['state']])
@@ -93,7 +93,7 @@ test('the receiver closes after RESET', () => {
   expect(it.receiver.isClosed).toBe(true)
 })
 
-test('after tracking has ended, the reader stays open when a slot moves', () => {
+test('after tracking has ended, the reader stays open when a slot moves', { tags: 'release' }, () => {
   const it = startPair()
   it.track()
   expect(it.reader.ask(`CLIENT TRACKING OFF REDIRECT ${it.id}`)).toBe('+OK')

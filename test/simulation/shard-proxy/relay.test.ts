@@ -33,7 +33,7 @@ test('a transaction in another database reaches the subscribers once, also if it
   expect(outcome(it, subscriber)).toEqual(['1 2'])
 })
 
-test('the clients of every node get it once, and nothing stays in the outbox', () => {
+test('the clients of every node get it once, and nothing stays in the outbox', { tags: 'release' }, () => {
   const { it, publisher, scene, subscriber } = begin()
   const direct = scene.servers.map(node => subscribeAt(it, node))
   publisher.ask(`${SCRIPT} 1`)

@@ -187,7 +187,9 @@ test("a standby's proxy is not ready while the active site has no primary for lo
   west.until(() => proxy.node.unreadiness === null)
 })
 
-test("lost writes of different clients are apart in the file, and each client's transaction is whole", () => {
+test("lost writes of different clients are apart in the file, and each client's transaction is whole", {
+  tags: 'release',
+}, () => {
   const { east, sever, west, world } = watched()
   const { leader } = east
   const clients = [1, 2, 3, 4].map(() => east.connect('SET k 1'))

@@ -22,7 +22,9 @@ withRepeats(
     expect(it.fullSyncs).toBe(fullSyncs)
   })
 
-  test('a site that returns after a forced promotion serves nothing, and rejoins when told', () => {
+  test('a site that returns after a forced promotion serves nothing, and rejoins when told', {
+    tags: 'release',
+  }, () => {
     const it = Pair.joined(`quorum-writes ${mode}`)
     it.isolate(...it.west)
     it.demand(it.east[0], 'SET k lost')
@@ -77,7 +79,9 @@ test('a standby follows through a failover, a restart and a lost disk, and count
   expect(it.ask(it.primary(it.west), 'GET k')).toContain('second')
 })
 
-test('both sites show the lag, and the standby knows the time of its last write after a restart', () => {
+test('both sites show the lag, and the standby knows the time of its last write after a restart', {
+  tags: 'release',
+}, () => {
   const it = Pair.joined()
   const [primary, standby] = [it.east[0], it.west[0]]
   it.world.run(5000)

@@ -78,7 +78,7 @@ test.each([...FAMILIES].filter(([mode]) => mode !== 'busy'))(
 test.each([
   ['async', 'replace'],
   ['cluster', 'replace node'],
-])('in a run of the mode %s, the operator can %s', async (mode, kind) => {
+])('in a run of the mode %s, the operator can %s', { tags: 'release' }, async (mode, kind) => {
   const servers = new Set()
   const plan = planOf(mode, [faultOf(kind)])
   let left = []

@@ -27,7 +27,7 @@ const statistic = async (server: ServerProcess, name: string) =>
 describe.skipIf(!hasOracles)('a source in production', () => {
   useServers()
 
-  test('is not read while it is idle, and not for each job of a queue', async () => {
+  test('is not read while it is idle, and not for each job of a queue', { tags: 'release' }, async () => {
     await ask(redis, 'DEBUG POPULATE 2000', ['RPUSH', 'jobs', ...many(3000, () => [noise(100)])])
     const run = await follow(url(redis, 'manual'), at(ours))
     const commands = await statistic(redis, 'total_commands_processed')
@@ -43,7 +43,7 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await expectSame(redis)
   })
 
-  test('keeps its keys when it is full, and what stays behind is named', async () => {
+  test('keeps its keys when it is full, and what stays behind is named', { tags: 'release' }, async () => {
     const source = await withUsers(await startServer('valkey-9.1', { args: NO_DELAY }))
     await ask(source, 'DEBUG POPULATE 12000 key 3000', 'DBSIZE', 'INFO')
     await ask(
@@ -61,7 +61,7 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await source.stop()
   })
 
-  test('may evict keys during the comparison', async () => {
+  test('may evict keys during the comparison', { tags: 'release' }, async () => {
     await ask(redis, 'MSET a 1 b 2', 'SET timed 1 EX 9000')
     let scans = 0
     const way = await through(redis, async text => {
@@ -74,7 +74,7 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     expect(result).toEqual({ ...EQUAL, err: expect.stringContaining('has evicted 1 key') })
   })
 
-  test('does not wait for the tool at its shutdown', async () => {
+  test('does not wait for the tool at its shutdown', { tags: 'release' }, async () => {
     const source = await startServer('redis-8.8', { args: [...NO_DELAY, '--shutdown-timeout', '60'] })
     const run = await follow(at(source), at(ours))
     expect(Number(await ask(source, 'SET a 1', 'WAIT 1 300'))).toBe(0)
@@ -85,7 +85,7 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await run.ended
   })
 
-  test('may be a cluster behind a tunnel, whose token expires', async () => {
+  test('may be a cluster behind a tunnel, whose token expires', { tags: 'release' }, async () => {
     const hidden = `--cluster-enabled yes --cluster-port ${await freePort()} --cluster-announce-port ${redis.port}`
     const source = await withUsers(await startServer('valkey-9.1', { args: hidden.split(' ') }))
     await ask(source, 'CLUSTER ADDSLOTSRANGE 0 16383')
@@ -100,7 +100,7 @@ describe.skipIf(!hasOracles)('a source in production', () => {
     await source.stop()
   })
 
-  test('has TLS, and each refusal names the flag that leads on', async () => {
+  test('has TLS, and each refusal names the flag that leads on', { tags: 'release' }, async () => {
     const files = new Certificates()
     onTestFinished(() => files.remove())
     const port = await freePort()

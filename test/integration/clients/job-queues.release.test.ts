@@ -14,10 +14,9 @@ import {
   untilSettled,
 } from '../../support/appliance.ts'
 import { JobQueue } from '../../support/job-queues/job-queue.ts'
-import { runsOfSuite } from '../../support/suite.ts'
 import '../../support/servers.ts'
 
-const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? runsOfSuite(3))
+const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 3)
 const timeout = 210_000 + handovers * 30_000
 /** So many jobs run between two failovers, at least. */
 const between = 30
