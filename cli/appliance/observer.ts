@@ -3,12 +3,12 @@
  * asks each node as little as it can: the sentinels whom they name, or the nodes of a cluster what they are.
  */
 import { type Fields, parsePairs } from '../../shared/health/fields.ts'
-import { isAdvisory } from '../../shared/health/verdict.ts'
+import { isAdvisory, type Problem } from '../../shared/health/verdict.ts'
 import { hasOwnPrimary, type SiteRole } from '../../shared/replication/sites.ts'
 import type { SyncSetSummary } from '../../shared/replication/sync-set-summary.ts'
 import { readClusterInfo, readInfo } from '../core/connect/info.ts'
 import { findGaps } from '../core/deployment/gaps.ts'
-import type { Deployment } from '../core/deployment/model.ts'
+import type { Cluster, Deployment } from '../core/deployment/model.ts'
 import { surveyCluster } from '../core/deployment/survey.ts'
 import { host, type Layout, masterName, type Node, type Program } from '../core/local/layout.ts'
 import { spelled } from '../core/output/hints.ts'
@@ -46,6 +46,16 @@ const TOLERATED = [
   'backup-gap',
   'backup-window-short',
 ]
+
+/** The problems for which the start of a cluster waits. It records the members of a sync set only afterwards. */
+export function obstaclesIn(cluster: Cluster): Problem[] {
+  const unrecorded = cluster.shards.filter(({ record }) => record === null).flatMap(({ servers }) => servers)
+  const lacksRecord = ({ code, address }: Problem): boolean =>
+    code === 'sync-set-trouble' && unrecorded.some(({ where }) => where === address)
+  return clusterProblems(cluster).filter(
+    each => !isAdvisory(each) && !TOLERATED.includes(each.code) && !lacksRecord(each),
+  )
+}
 
 export class Observer {
   /** Null without a second site. */
@@ -90,8 +100,8 @@ export class Observer {
     const judged = isResizing
       ? { ...cluster, shards: serving, nodes: serving.flatMap(({ servers }) => servers) }
       : cluster
-    const problems = clusterProblems(judged)
-      .filter(each => !isAdvisory(each) && !TOLERATED.includes(each.code) && own.includes(each.address))
+    const problems = obstaclesIn(judged)
+      .filter(({ address }) => own.includes(address))
       .map(({ message }) => message.replace(/\.$/, ''))
     // A former primary that is down looks like a shard of its own.
     const syncSets = judged.shards

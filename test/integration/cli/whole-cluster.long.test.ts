@@ -105,6 +105,7 @@ test('a missing, foreign or damaged part is refused before anything is deleted',
 test('an import takes the databases into a cluster, and out of it while they change', {
   tags: 'release',
 }, async () => {
+  await succeeds('restore', 'monday.rdb', single.url, '--replace')
   await succeeds('import', single.url, cluster.url, '--replace')
   expect(await contentsOf(cluster.url)).toEqual(saved)
   await spoil(single.url)

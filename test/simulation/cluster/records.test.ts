@@ -1,5 +1,6 @@
 /* The tools of a cluster whose nodes have a `deployment-id`, and what the bus makes of the records. */
 import { describe, expect, test } from 'vitest'
+import { obstaclesIn } from '../../../cli/appliance/observer.ts'
 import type { Operation } from '../../../cli/core/operation/operation.ts'
 import { addReplica, addShard, create } from '../../../cli/jobs/cluster/grow.ts'
 import { type HostChange, planChange } from '../../../cli/jobs/cluster/hosts.ts'
@@ -9,6 +10,7 @@ import { removeNodes } from '../../../cli/jobs/cluster/shrink.ts'
 import { readNames } from '../../../cli/jobs/members/names.ts'
 import { withRepeats } from '../../support/suite.ts'
 import { statusOf } from '../quorum/status.ts'
+import { PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
 import { expectWhole } from './formed.ts'
 import { idOf, PORT, RECORDED, Shards } from './shards.ts'
@@ -213,7 +215,25 @@ test('a cluster without an ID is adopted under writes, and then refuses a strang
   await expect(useTool(it, op => addShard(op, [at(stranger)]))).rejects.toThrow('deployment-id other')
 })
 
-test('a new cluster with quorum writes and without an ID gets one', { tags: 'release' }, async () => {
+test('"holdfast up" does not wait for the record of a sync set that was founded without one', async () => {
+  const it = await new Scene('receipt', [RECORDED], 1).create()
+  for (const server of it.servers) server.signal('SIGTERM')
+  it.world.runUntil(() => !it.servers.some(({ isRunning }) => isRunning))
+  for (const { disk, configText } of it.servers) {
+    const { deployment, ...state } = JSON.parse(disk.text('quorum.state'))
+    disk.install('/quorum.state', JSON.stringify(state))
+    disk.install(PROCESS.configFile, configText.replace(RECORDED, ''))
+  }
+  it.start(...it.servers)
+  it.settle()
+  it.world.run(3000)
+  expect(it.ask(it.owner(it.keys[0]), 'INFO quorum')).toContain('has no record of its members')
+  expect(obstaclesIn(await useTool(it, op => op.cluster()))).toEqual([])
+  await useTool(it, op => adopt(op, 'd'))
+  it.expectVoters(it.servers)
+})
+
+test('a new cluster with quorum writes and without an ID gets one', async () => {
   const it = await new Scene('receipt', ['deployment-id ""']).create()
   for (const group of it.groups) it.expectVoters(group)
   expect(new Set(it.servers.map(({ node }) => node.deployment.id)).size).toBe(1)
