@@ -109,7 +109,8 @@ export class Traffic {
   list(text: string): void {
     this.lists++
     for (const [row] of text.matchAll(/^id=.*$/gm)) {
-      const fields = Object.fromEntries(row.matchAll(/([^ =]+)=([^ ]*)/g).map(([, name, is]) => [name, is]))
+      // Empty fields are left out, because the list may be older than a name that MONITOR has shown.
+      const fields = Object.fromEntries(row.matchAll(/([^ =]+)=([^ ]+)/g).map(([, name, is]) => [name, is]))
       const connection = this.at(fields.addr)
       Object.assign(connection.fields, fields)
       if (fields.db !== '0') connection.requests.getOrInsert(Number(fields.db), 0)

@@ -1,4 +1,4 @@
-/* The pipelines that `holdfast check --shards` names. */
+/* The pipelines and the clients that `holdfast check --shards` names. */
 import { expect, test } from 'vitest'
 import { commandsOf } from '../../../cli/jobs/check/configuration.ts'
 import { Traffic } from '../../../cli/jobs/check/shards/traffic.ts'
@@ -30,4 +30,15 @@ test.each([
 
 test('writes that are a round trip apart are no pipeline', () => {
   expect(named('SET a 1; SET b 1', 100)).toEqual([])
+})
+
+test('a list that is older than the name of a client does not erase it', () => {
+  const traffic = new Traffic(commandsOf('server'))
+  for (const line of ['CLIENT SETNAME shop', 'RENAME a b'])
+    traffic.hear({ atUs: 0, db: 0, from: '10.0.0.5:50312', words: line.split(' ') })
+  traffic.list('id=7 addr=10.0.0.5:50312 name= flags=N db=0 user=default lib-name=\n')
+  traffic.end()
+  expect([...traffic.refused.values()].flatMap(({ tally }) => [...tally.clients])).toEqual([
+    '10.0.0.5 name=shop',
+  ])
 })
