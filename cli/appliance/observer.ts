@@ -47,7 +47,7 @@ const TOLERATED = [
   'backup-window-short',
 ]
 
-/** The problems for which the start of a cluster waits. It records the members of a sync set only afterwards. */
+/** The problems for which the start of a cluster waits. A missing record is made only afterwards. */
 export function obstaclesIn(cluster: Cluster): Problem[] {
   const unrecorded = cluster.shards.filter(({ record }) => record === null).flatMap(({ servers }) => servers)
   const lacksRecord = ({ code, address }: Problem): boolean =>
