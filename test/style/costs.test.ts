@@ -1,12 +1,12 @@
-// CI ends within half an hour on two cores, and `make test` within five minutes.
+// The suites of CI may not grow: whoever adds a test makes room for it.
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { TestMap } from '../../.ci/changes.ts'
 import { recordedCosts } from '../../.ci/costs.ts'
 import { passesOf } from '../../.ci/passes.ts'
 
-/** CPU seconds. Of the 3,600 that two cores have, the rest is for installing, building, checking and vitest itself. */
-const BUDGETS = { short: 420, long: 4500 }
+/** CPU seconds, on the machine that recorded the costs. CI takes about 0.6 s for each on two cores. */
+const BUDGETS = { short: 410, long: 4020 }
 
 const { tests } = new TestMap(join(import.meta.dirname, '../..'))
 
