@@ -45,7 +45,7 @@ export function addAppliance(program: Command): void {
     )
     .option(
       '--quorum-writes <mode>',
-      'receipt, fsync, optional or no (default: that of the last run, else receipt)',
+      'durable, receipt, fsync, optional or no (default: that of the last run, else durable)',
     )
     .option('--cache', 'a new appliance is a cache: it evicts, has no data files, and restarts empty')
     .option('--accept-loss', 'go on with the data that is left after a power failure')

@@ -1,13 +1,31 @@
-/* What `holdfast up` says about quorum writes. */
+/* The mode of quorum writes that `holdfast up` chooses, and what it says about it. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { lossOfPower } from '../../shared/replication/remedies.ts'
 import type { SyncSetSummary } from '../../shared/replication/sync-set-summary.ts'
+import { keptMode } from '../core/local/directory.ts'
+import { PRIVATE } from '../core/local/edit-config.ts'
 import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
 import { spelled } from '../core/output/hints.ts'
+
+/** Up to release 0.7, `up` wrote `receipt` unasked. With this file, that mode is the user's choice. */
+const CHOSEN = 'flags/mode-chosen'
+
+export function hasFormerDefault(dataDirectory: string): boolean {
+  return keptMode(dataDirectory) === 'receipt' && !existsSync(join(dataDirectory, CHOSEN))
+}
+
+export function noteModeChosen(dataDirectory: string): void {
+  const path = join(dataDirectory, CHOSEN)
+  if (existsSync(path)) return
+  mkdirSync(dirname(path), { recursive: true, mode: PRIVATE })
+  writeFileSync(path, '')
+}
 
 export function explainHalt(settings: Settings, words: Words): string {
   return [
     'The servers may have lost acknowledged writes, so they take no new ones. That happens when files are',
-    'removed, or when the machine goes down while the appliance runs (about the last second may be missing).',
+    'removed, or in the mode receipt when the machine goes down (about the last second may be missing).',
     'They go on by themselves only if each has all its files, and quorum-after-power-loss allows it.',
     'If a server\'s log says "Damage found", it lacks all that follows the damage, which may be everything.',
     'Backups can be restored after the next step.',
@@ -15,7 +33,7 @@ export function explainHalt(settings: Settings, words: Words): string {
     '',
     `  ${commandFor(words, 'up', settings)} ${setting(words, 'acceptLoss')}`,
     '',
-    `With ${setting(words, 'quorumWrites', 'fsync')} writes wait for the disk, and outlast a power failure.`,
+    `With ${setting(words, 'quorumWrites', 'durable')} writes wait for the disk, and outlast a power failure.`,
   ].join('\n')
 }
 
@@ -29,7 +47,8 @@ export function describeLosses(syncSets: readonly (SyncSetSummary | null)[]): st
 
 export function describeMode(mode: string, words: Words): string {
   const flag = (other: string) => setting(words, 'quorumWrites', other)
-  if (mode === 'no') return `A failover may lose the last writes; with ${flag('receipt')} it loses none.`
+  if (mode === 'no') return `A failover may lose the last writes; with ${flag('durable')} it loses none.`
   if (mode === 'optional') return 'A failover loses no write of a connection that has sent CLIENT QUORUM ON.'
-  return `Quorum writes (${mode}): a failover loses no acknowledged write. ${flag('no')} turns them off.`
+  const event = mode === 'receipt' ? 'a failover' : 'a failover or power cut'
+  return `Quorum writes (${mode}): ${event} loses no acknowledged write. ${flag('no')} turns them off.`
 }

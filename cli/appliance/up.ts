@@ -63,7 +63,7 @@ import {
 import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
 import { checkProxyWishes, isOfLog, isProxyWish } from './proxy-wishes.ts'
-import { describeMode } from './quorum-writes.ts'
+import { describeMode, hasFormerDefault, noteModeChosen } from './quorum-writes.ts'
 import { needsResize, noteWish, unfinishedShards } from './resize.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Startup } from './startup.ts'
@@ -94,7 +94,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     throw new Mistake(await (await import('./move-offer.ts')).offerMove(settings, given))
   const cache = wantsCache(given, dataDirectory, settings, words)
   const model = modelOf(given, dataDirectory, settings.shards)
-  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? (cache ? 'no' : 'receipt')
+  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? (cache ? 'no' : 'durable')
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
@@ -142,7 +142,9 @@ export async function up(given: Given, words: Words): Promise<void> {
   const what =
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
   console.log(`Starting ${what} ...`)
-  const quorumWrites = last.repeats('quorum-writes') ? undefined : given.quorumWrites
+  const flagged = last.repeats('quorum-writes') ? undefined : given.quorumWrites
+  const isUnchosen = !last.knows('quorum-writes') && hasFormerDefault(dataDirectory)
+  const quorumWrites = flagged ?? (isUnchosen ? 'durable' : undefined)
   const startsEmpty = cache || storeStartsEmpty(plan, print)
   const startup = new Startup(supervisor, {
     ...given,
@@ -178,6 +180,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   if (!stopped) await startup.awaitHistory()
   if (!stopped) {
     last.save(startup.takesWrites || startup.mode === mode ? [] : ['quorum-writes'])
+    if (startup.takesWrites) noteModeChosen(dataDirectory)
     if (last.repeats('quorum-writes') && startup.mode !== mode)
       print(last.keeping(`quorum-writes ${startup.mode}`))
     if (ofProxy !== undefined) print('', ...ofProxy.split('\n'))

@@ -20,6 +20,7 @@ export function addInit(program: Command): void {
       'their names or IP addresses, as they and the clients reach them',
       collect,
     )
+    .option('--zones <x,y,z>', 'the zone of each host, so that writes need not wait for the disks', collect)
     .option('-o, --output <directory>', 'where to write', 'holdfast-hosts')
     .option('--shards <number>', 'a cluster with three servers a shard, instead of sentinels', wholeNumber)
     .option('--tls', 'TLS on all ports, with certificates of a new CA; needs openssl')
@@ -36,10 +37,10 @@ export function addInit(program: Command): void {
     )
     .option('--name <name>', "the primary's name among the sentinels (default: mymaster)")
     .option('-a, --password <password>', 'instead of a random one (HOLDFAST_PASSWORD)')
-    .option('--quorum-writes <mode>', 'receipt, fsync, optional or no (default: receipt)')
+    .option('--quorum-writes <mode>', 'durable, receipt, fsync, optional or no (default: durable)')
     .option('--cache', 'a cache: it evicts, has no data files, and comes back by itself after any loss')
     .option('--standby-of <directory>', 'a standby site for the deployment that init has written there')
-    .option('--maxmemory <size>', 'of each server, such as 4gb (default: no limit; 256mb for a cache)')
+    .option('--maxmemory <size>', 'of each server, such as 4gb (default: by the host; 256mb for a cache)')
     .option(
       '--set <directive>',
       'a line for every server, such as "appendfsync always"; may be repeated',

@@ -28,6 +28,7 @@ const CONTROL_OFFSET = 3000
 
 export interface InitFlags {
   readonly hosts: readonly string[]
+  readonly zones?: readonly string[]
   readonly output: string
   readonly shards?: number
   readonly tls?: boolean
@@ -63,6 +64,8 @@ export interface Service {
 
 export interface Plan {
   readonly hosts: readonly string[]
+  /** By host; empty if they are not known. */
+  readonly zones: ReadonlyMap<string, string>
   /** Whether the hosts have names, and not IP addresses. */
   readonly hasNames: boolean
   /** With sentinels, the first is the first primary. */
@@ -82,7 +85,7 @@ export interface Plan {
  */
 export function planOf(flags: InitFlags, nodes?: readonly Place[]): Plan {
   const { shards = 0, tls = false, name = masterName, cache = false, program = 'holdfast' } = flags
-  const { quorumWrites = cache ? 'no' : 'receipt' } = flags
+  const { quorumWrites = cache ? 'no' : 'durable' } = flags
   const conflict = cache ? cacheConflict(flags) : undefined
   if (conflict !== undefined) throw new Mistake(conflict)
   const hosts = readHosts(flags.hosts)
@@ -97,7 +100,8 @@ export function planOf(flags: InitFlags, nodes?: readonly Place[]): Plan {
   const services = withProxies(nodes?.map(clusterNode) ?? first, hosts, flags)
   const problem = firstPortProblem(services)
   if (problem !== undefined) throw new Mistake(problem)
-  return { hosts, hasNames: isIP(hosts[0]!) === 0, services, shards, tls, name, quorumWrites, cache, program }
+  const [zones, hasNames] = [readZones(flags.zones, hosts), isIP(hosts[0]!) === 0]
+  return { hosts, zones, hasNames, services, shards, tls, name, quorumWrites, cache, program }
 }
 
 export function portsOf({ port, controlPort, busPort }: Service): number[] {
@@ -120,6 +124,17 @@ function readHosts(lists: readonly string[]): string[] {
     throw new Mistake('--hosts must be all names, all IPv4 addresses or all IPv6 addresses.')
   }
   return hosts
+}
+
+function readZones(lists: readonly string[] = [], hosts: readonly string[]): Map<string, string> {
+  const zones = lists.flatMap(list => list.split(',')).map(zone => trim(zone))
+  if (lists.length > 0 && zones.length !== hosts.length) {
+    const numbers = `${count(zones.length, 'zone')} for ${hosts.length} hosts`
+    throw new Mistake(`--zones names ${numbers}; give one for each, in the order of --hosts.`)
+  }
+  if (!zones.every(zone => /^[\w.-]{1,63}$/.test(zone)))
+    throw new Mistake('A zone may have up to 63 letters, digits, dots, - and _.')
+  return new Map(zones.map((zone, at) => [hosts[at]!, zone]))
 }
 
 /** The error does not repeat the text, which may be a URL with a password. */

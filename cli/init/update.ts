@@ -96,6 +96,8 @@ export function describeUpdate(plan: Plan, output: Output, topics: string[], now
     if (name === 'user')
       return [`${programWords()} user set (or delete) ${target} ${shellWord(utf8(topic.slice(5)))} <rules>`]
     if (name === 'quorum-writes') return [`${programWords()} ${name} ${plan.quorumWrites} ${target}`]
+    if (name === 'availability-zone')
+      return [`${programWords()} cli <each server> config set ${name} <its zone>, and then config rewrite`]
     if (!isWishOf('server', name)) return ['no command; only a host that is installed anew gets it']
     const restarts = plan.services.some(({ kind }) => needsStart(kind, name))
     return [

@@ -27,6 +27,7 @@ const TAKEN: readonly [names: RegExp, instead: string][] = [
   [/^(control-tls|tls-(replication|cluster|cert-file|key-file|ca-cert-file))$/, 'use --tls'],
   [/^cluster-enabled$/, 'use --shards'],
   [/^cache-(mode|first-shards)$/, 'use --cache'],
+  [/^availability-zone$/, 'use --zones'],
   [/^quorum-writes$/, 'use --quorum-writes'],
   [/^role$/, 'send ACL SETROLE to the URL'],
   [/^(dir|daemonize|supervised)$/, 'the unit decides that'],

@@ -7,13 +7,17 @@ export const REPLICAS = 2
 /** Long enough for a busy machine: a test should see no failover that it did not ask for. */
 export const DOWN_AFTER_MS = 5000
 
-export function hasQuorumWrites({ quorumWrites = 'no' }: api.ApplianceOptions): boolean {
-  return quorumWrites !== 'no'
+function modeOf({ cache, quorumWrites, replicas = REPLICAS }: api.ApplianceOptions): string {
+  return quorumWrites ?? (cache || replicas < REPLICAS ? 'no' : 'durable')
+}
+
+export function hasQuorumWrites(options: api.ApplianceOptions): boolean {
+  return modeOf(options) !== 'no'
 }
 
 export function serverDirectives(options: api.ApplianceOptions, deploymentId: string): api.Directives {
-  const { password, quorumWrites, downAfterMs = 0, config } = options
-  const quorum = { 'quorum-writes': quorumWrites, 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
+  const { password, downAfterMs = 0, config } = options
+  const quorum = { 'quorum-writes': modeOf(options), 'quorum-timeout': Math.max(downAfterMs, DOWN_AFTER_MS) }
   return {
     ...(options.cache ? Object.fromEntries(CACHE_LINES) : { appendonly: true }),
     'repl-diskless-sync-delay': 0,

@@ -99,9 +99,9 @@ cluster:
 server:
   # -- Number of servers, in a cluster of each shard: one primary, the rest replicas. 1 to 7.
   replicas: 3
-  # -- `receipt`: a write is acknowledged when a majority of the servers has it, so no failover loses it; `fsync`: when
-  # it is on their disks; `optional`: for connections that ask; `no`: asynchronous. Needs three servers.
-  # `auto`: `receipt` for [a new release](#what-a-release-gets); an upgrade keeps what it has.
+  # -- `durable`: a write is acknowledged when a majority of the servers has it, in two zones or else on their disks;
+  # `receipt`: never waits for the disks; `fsync`: always does; `optional`: for connections that ask; `no`:
+  # asynchronous. Needs three servers. `auto`: `durable` for [a new release](#what-a-release-gets); an upgrade keeps what it has.
   quorumWrites: auto
   # -- Whether ACL changes, loaded scripts and `CONFIG SET` reach all servers: `yes` or `no`. `auto`: `yes` for a
   # new release; an upgrade keeps what it has.

@@ -62,6 +62,7 @@ const SYNC_SET = shape({
   members: list(shape({ address: text, state: text })),
   needed: integer,
   leader: orNull(text),
+  confirmed_in: orNull(text),
   commit_offset: orNull(integer),
   lease_milliseconds: orNull(number),
   wait_milliseconds: orNull(number),
@@ -134,9 +135,9 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
       Object.fromEntries(
         sampler
           .syncSets()
-          .map(([name, { commitOffset, leaseMs, waitMs, lostSince: _, ...set }]) => [
+          .map(([name, { commitOffset, confirmedIn, leaseMs, waitMs, lostSince: _, ...set }]) => [
             name,
-            { ...set, commit_offset: commitOffset, lease_milliseconds: leaseMs, wait_milliseconds: waitMs },
+            { ...set, confirmed_in: confirmedIn, commit_offset: commitOffset, lease_milliseconds: leaseMs, wait_milliseconds: waitMs },
           ]),
       ),
   )

@@ -19,7 +19,7 @@ interface SavePoint {
   readonly changes: number
 }
 
-export const QUORUM_MODES = ['no', 'optional', 'receipt', 'fsync'] as const
+export const QUORUM_MODES = ['no', 'optional', 'receipt', 'durable', 'fsync'] as const
 export type QuorumMode = (typeof QUORUM_MODES)[number]
 
 /** As in Redis and Valkey, any `maxmemory-clients` leaves room for the client that corrects it. */

@@ -12,6 +12,7 @@ import {
   votersOf,
 } from '../../shared/replication/deployment.ts'
 import { HELLO_CHANNEL, ROLE_CHANGED } from '../../shared/replication/hello.ts'
+import { word } from '../../shared/replication/schema.ts'
 import { logTogether } from '../catalog/logging.ts'
 import { mayBeReplaced } from '../engine/admission/quiet-log.ts'
 import type { Server } from '../engine/server.ts'
@@ -46,7 +47,7 @@ export class Deployment implements Roster {
   readonly removal: Removal
   /** The one that this server announces; '' for none. */
   readonly machine: string
-  readonly zone: string
+  private readonly announcedZone: string
   id: string
   /** Whether this primary has learned that it was removed while it was away. */
   isRemoved = false
@@ -72,7 +73,7 @@ export class Deployment implements Roster {
     this.quorum = quorum
     this.server = server
     this.machine = machine
-    this.zone = zone
+    this.announcedZone = zone
     this.id = store.text(DIRECTIVE)
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)
@@ -176,6 +177,11 @@ export class Deployment implements Roster {
     if (this.mustJoin) return NO_RECORD
     if (this.isRemoved) return REMOVED
     return this.isUnsure ? UNSURE : null
+  }
+
+  get zone(): string {
+    const named = this.server.store.text('availability-zone')
+    return this.announcedZone || (word(named) ? named : '')
   }
 
   get present(): Present {

@@ -2,7 +2,7 @@
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { confirmsWrites, publishedName, type QuorumStatus } from '../quorum/status.ts'
-import { governs, majority, type SyncSet } from '../quorum/sync-set.ts'
+import { governs, majority, needsSync, spansZones, type SyncSet } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
 
@@ -10,6 +10,14 @@ type MemberInfo = QuorumStatus['members'][number]
 
 function modeOf({ server, set }: Quorum): string {
   return governs(set) ? set.mode : server.settings.quorumWrites
+}
+
+/** Where a write is when the leader confirms it: on a majority's `disks`, in two `zones`, or in `memory`. */
+function whereConfirmed({ leader }: Quorum): string | null {
+  if (leader === null) return null
+  const { set } = leader
+  if (needsSync(set) && !set.members.some(({ id }) => leader.isExcused(id))) return 'disks'
+  return spansZones(set) ? 'zones' : 'memory'
 }
 
 /** A field that exists unless quorum writes are off. */
@@ -35,6 +43,7 @@ export const QUORUM: readonly InfoField<Subject>[] = [
     const { quorum } = s.context.node
     return { mode: modeOf(quorum), state: publishedName(quorum.state) }
   }),
+  field('quorum_confirmed_in', ofQuorum(whereConfirmed)),
   field(
     'quorum_trouble',
     ofQuorum((quorum, s) => troubleOf(s.quorumStatus) ?? quorum.founding.refusedReplica),

@@ -98,6 +98,9 @@ const receipt = record({
   seen: word,
   /** See `Durability.lacksSync`. */
   lacksSync: optional(assumed<true>()),
+  /** It has `appendonly no`. */
+  lacksFile: optional(assumed<true>()),
+  zone: optional(word),
 })
 export interface Receipt extends Infer<typeof receipt> {}
 

@@ -79,6 +79,7 @@ export class Observer {
     const isLinkUp = this.replication.linkUp()
     return {
       ownAddress: { host: store.text('replica-announce-ip'), port: wiring.ownPort() },
+      zone: roster.zone || undefined,
       primary: { host: link.host, port: link.port },
       primaryConnection: link.client?.id ?? null,
       isLinkUp,

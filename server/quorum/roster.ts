@@ -5,6 +5,8 @@ import type { Member } from './sync-set.ts'
 export interface Roster {
   /** `deployment-id`; '' without one. */
   readonly id: string
+  /** The zone of this server; '' if that is unknown. */
+  readonly zone: string
   /** Null without a record. */
   readonly voters: readonly Member[] | null
   /** The voters at their present addresses, which the record gets only when the primary serves. */
@@ -23,6 +25,7 @@ export interface Roster {
 
 export const NO_ROSTER: Roster = {
   id: '',
+  zone: '',
   voters: null,
   locatedVoters: [],
   hasFoundedData: false,

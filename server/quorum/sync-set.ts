@@ -18,6 +18,7 @@ import {
   optional,
   record,
   where,
+  word,
 } from '../../shared/replication/schema.ts'
 import { shardRecord } from '../cluster/core/ownership/shard-schema.ts'
 import { QUORUM_MODES } from '../config/settings.ts'
@@ -30,6 +31,8 @@ export const member = record({
   ...address.fields,
   /** Belongs to a server's state file, so one that has lost its disk has a new ID. */
   id,
+  /** In a set: the zone that the server has last told the leader, if any. */
+  zone: optional(word),
 })
 export interface Member extends Infer<typeof member> {}
 
@@ -81,6 +84,20 @@ export function majority({ members }: SyncSet): number {
 /** Whether a majority of the members pass a test. */
 export function mostMembers(set: SyncSet, passes: (id: string) => boolean): boolean {
   return set.members.filter(({ id }) => passes(id)).length >= majority(set)
+}
+
+/**
+ * Whether every majority spans two zones. A zone that loses its power then leaves a copy of each committed
+ * write, and a majority that is intact.
+ */
+export function spansZones(set: SyncSet): boolean {
+  const { members } = set
+  return members.every(({ zone }) => zone && members.filter(each => each.zone === zone).length < majority(set))
+}
+
+/** Whether a write counts only where it is synced. */
+export function needsSync(set: SyncSet): boolean {
+  return set.mode === 'fsync' || (set.mode === 'durable' && !spansZones(set))
 }
 
 const descending = new Float64Array(MEMBERS_MAX)

@@ -57,17 +57,22 @@ function optionLines(argv: readonly string[], at: number): { text: string; stdin
   return { text, stdin }
 }
 
-/** Parses the arguments after the program's name, which are JavaScript strings. */
-export function parseCommandLine(argv: readonly string[]): CommandLine {
+/**
+ * Parses the arguments after the program's name, which are JavaScript strings.
+ * @param usual options that come first, unless the configuration is in a file or on stdin
+ */
+export function parseCommandLine(argv: readonly string[], usual: readonly string[] = []): CommandLine {
+  const before = optionLines(usual, 0).text
   const first = argv[0]
-  if (first === undefined) return { action: 'run', configFile: null, stdin: false, options: null }
+  if (first === undefined) return { action: 'run', configFile: null, stdin: false, options: before || null }
   if (first === '-v' || first === '--version') return { action: 'version' }
   if (first === '-h' || first === '--help') return { action: 'help' }
   if (first === '--test-memory') return { action: 'refuse', reason: NO_MEMORY_TEST }
   if (first === '--check-system') return { action: 'refuse', reason: NO_SYSTEM_CHECK }
   const configFile = first.startsWith('-') ? null : first
   const { text, stdin } = optionLines(argv, configFile === null ? 0 : 1)
-  return { action: 'run', configFile, stdin, options: text }
+  const options = configFile === null && !stdin && before !== '' ? `${before}\n${text}` : text
+  return { action: 'run', configFile, stdin, options }
 }
 
 /** The server's output for `--help` (Redis prints it on stderr and exits with 1). */

@@ -11,7 +11,7 @@ const charter = record({
   /** The ID and the origin of that set. */
   origin: id,
   generation: count,
-  mode: oneOf(['optional', 'receipt', 'fsync']),
+  mode: oneOf(['optional', 'receipt', 'durable', 'fsync']),
   leaseMs: count,
   /** What the resume tokens of proxies call that set. A switch keeps the name, because it loses nothing. */
   ticket: id,

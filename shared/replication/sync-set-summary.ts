@@ -37,6 +37,8 @@ export interface SyncSetSummary {
   readonly lostSince?: number
   /** The rest is null without a leader. */
   readonly leader: string | null
+  /** `disks`, `zones` or `memory`. */
+  readonly confirmedIn: string | null
   readonly commitOffset: number | null
   /** What is left of the lease. */
   readonly leaseMs: number | null
@@ -135,6 +137,7 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
     needed,
     ...(info.quorum_writes_lost_since && { lostSince: Number(info.quorum_writes_lost_since) }),
     leader: leader?.address ?? null,
+    confirmedIn: leader?.info!.quorum_confirmed_in ?? null,
     commitOffset: leader ? numberIn(leader, 'quorum_commit_offset') : null,
     leaseMs: leader ? numberIn(leader, 'quorum_lease_ms') : null,
     waitMs: leader && waits > 0 ? Math.round(numberIn(leader, 'quorum_wait_usec') / waits) / 1000 : null,

@@ -171,7 +171,7 @@ export function storageLines(isCache: boolean): string[] {
     return ['# A cache evicts, has no data files, and goes on after any loss.', ...lines]
   }
   return [
-    '# Every write is on the disk within a second; with always it is there before its reply.',
+    '# Writes that quorum-writes does not sync at once are on the disk within a second.',
     'appendonly yes',
     'appendfsync everysec',
   ]
@@ -183,7 +183,7 @@ function serverConfig(port: number, mode: string, isCache: boolean, more: readon
     `bind ${host}`,
     `port ${port}`,
     ...storageLines(isCache),
-    '# With receipt a write is acknowledged when two servers have it; no is asynchronous, as in Redis.',
+    '# With durable a write is acknowledged when two servers have synced it; no is asynchronous, as in Redis.',
     `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',
     'repl-diskless-sync-delay 0',

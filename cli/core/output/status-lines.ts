@@ -49,7 +49,19 @@ export function describeMode(set: SyncSetSummary | null, isKnown = true): string
   const first = `quorum writes ${mode}: ${facts.filter(Boolean).join(', ')}`
   if (members.length === 0) return [first]
   const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
-  return [first, `sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`]
+  return [
+    first,
+    ...describeSafety(set),
+    `sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`,
+  ]
+}
+
+function describeSafety({ confirmedIn, mode }: SyncSetSummary): string[] {
+  if (confirmedIn === 'disks') return ['a confirmed write is on the disks of a majority']
+  if (confirmedIn === 'zones') return ['a confirmed write is in two zones, so replies do not wait for a disk']
+  if (confirmedIn === null) return []
+  const way = mode === 'durable' ? 'appendonly yes' : spelled('"holdfast quorum-writes durable"')
+  return [`a loss of power can take the last confirmed writes; ${way} prevents that`]
 }
 
 export function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {

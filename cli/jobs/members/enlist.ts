@@ -50,6 +50,20 @@ export function refuseOtherData(server: Member, primary: Member): void {
   )
 }
 
+/**
+ * The primary's mode counts for all. If another founder's file promises more, the operator would rely on a
+ * promise that nobody keeps. A sync set that exists has given its members their mode already.
+ */
+export function refuseOtherModes(servers: readonly Member[], primary: Member): void {
+  const modeOf = ({ info }: Member): string => info!.quorumMode ?? 'no'
+  const other = servers.find(each => modeOf(each) !== modeOf(primary))
+  if (other === undefined || generationOf(primary) > 0) return
+  throw new Refusal(
+    `${nameOf(other)} has quorum-writes ${modeOf(other)}, and ${nameOf(primary)} has ${modeOf(primary)}; ` +
+      'give all servers the same value first',
+  )
+}
+
 export function refuseOutdated(seen: Member): void {
   if (seen.isOutdated) throw new Refusal(`${nameOf(seen)} is Redis or Valkey; upgrade it first`)
 }

@@ -39,7 +39,7 @@ const sharing = oneOf(['yes', 'prepare', 'no'])
 
 const modes = record({
   /** As the directive takes it. */
-  quorumWrites: oneOf<string>(['no', 'optional', 'receipt', 'fsync']),
+  quorumWrites: oneOf<string>(['no', 'optional', 'receipt', 'durable', 'fsync']),
   /** In a state, `sharing` is what counts. */
   sharedConfig: sharing,
   proxy: flag,

@@ -5,7 +5,7 @@
 {{- $advice := "" -}}
 {{- if eq $mode "auto" -}}
 {{- $isOn := and (include "holdfast.mayBeNew" .) (not (include "holdfast.againstQuorum" .)) -}}
-{{- $mode = (include "holdfast.has" . | fromJson).quorumWrites | default (empty $isOn | ternary "no" "receipt") -}}
+{{- $mode = (include "holdfast.has" . | fromJson).quorumWrites | default (empty $isOn | ternary "no" "durable") -}}
 {{- $advice = ". The release keeps its quorum writes until you set server.quorumWrites=no, in a step of its own" -}}
 {{- end -}}
 {{- if ne $mode "no" -}}
@@ -33,7 +33,7 @@ server.podDisruptionBudget.maxUnavailable: without {{ int $away }} of {{ $count 
 
 {{- /* Why a new release gets no quorum writes unasked, or nothing. */ -}}
 {{- define "holdfast.againstQuorum" -}}
-{{- $conflict := include "holdfast.quorumConflict" (dict "server" .Values.server "mode" "receipt") -}}
+{{- $conflict := include "holdfast.quorumConflict" (dict "server" .Values.server "mode" "durable") -}}
 {{- if $conflict -}}
 {{- $conflict -}}
 {{- else if not (and .Values.server.persistence.enabled .Values.server.persistence.appendonly) -}}

@@ -17,8 +17,8 @@ revision: {{ include "holdfast.seesCluster" . | empty | ternary 0 .Release.Revis
 checksum: {{ include "holdfast.serverChecksum" . | quote }}
 fixed: {{ include "holdfast.fixed" . }}
 given: {{ toJson $given }}
-forNew: {quorumWrites: "{{ include "holdfast.againstQuorum" . | empty | ternary "receipt" "no" }}", sharedConfig: "yes"}
-againstQuorum: {{ include "holdfast.quorumConflict" (dict "server" $values.server "mode" "receipt") | quote }}
+forNew: {quorumWrites: "{{ include "holdfast.againstQuorum" . | empty | ternary "durable" "no" }}", sharedConfig: "yes"}
+againstQuorum: {{ include "holdfast.quorumConflict" (dict "server" $values.server "mode" "durable") | quote }}
 memory: {{ include "holdfast.memory" . }}
 bringsData: {{ or $values.backup.restore.from $values.follow.host $values.site.standbyOf | empty | not }}
 servers: {{ omit (include "holdfast.statefulSets" . | fromJson) (printf "%s-sentinel" (include "holdfast.fullname" .)) | toJson }}

@@ -234,8 +234,8 @@ export const holdfast = [
     kind: oneOf([...QUORUM_MODES]),
     default: 'no',
     about:
-      'replies wait until a majority has the write (`receipt`) or has synced it (`fsync`); `optional`: ' +
-      'only after CLIENT QUORUM ON',
+      'replies wait until a majority has the write (`receipt`), has synced it (`fsync`), or has it safe ' +
+      'from any one loss of power (`durable`); `optional`: only after CLIENT QUORUM ON',
   }),
   directive({
     name: 'quorum-min-servers',

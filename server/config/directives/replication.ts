@@ -107,6 +107,8 @@ export const replication = [
     name: 'availability-zone',
     kind: text({ keepEmpty: true }),
     default: '',
-    about: 'a name in INFO, by which clients prefer near replicas and `holdfast cluster` places nodes',
+    about:
+      'the zone of this server, for [durable writes](guarantees.md#the-modes), for the placement of nodes by ' +
+      '`holdfast cluster`, and for clients that prefer near replicas; `HOLDFAST_ZONE` overrides it',
   }),
 ]

@@ -42,6 +42,8 @@ interface Feed {
 export interface Setting {
   /** The host is '' unless this server announces one. */
   readonly ownAddress: Address
+  /** The zone of this server, if it knows that. */
+  readonly zone: string | undefined
   /** On a replica: its primary, the connection on which it takes the stream, and whether it gets any data. */
   readonly primary: Address
   readonly primaryConnection: number | null

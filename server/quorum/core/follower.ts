@@ -337,6 +337,8 @@ export class Follower {
       waiting: ctx.facts.commit.waiting > 0,
       seen,
       ...(this.durability.lacksSync && { lacksSync: true as const }),
+      ...(!ctx.facts.hasFile && { lacksFile: true as const }),
+      zone: ctx.setting.zone,
     }
   }
 

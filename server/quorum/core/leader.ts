@@ -7,7 +7,7 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
-import { isMember, mostMembers, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
+import { isMember, mostMembers, needsSync, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Link } from './events.ts'
@@ -27,6 +27,8 @@ export class Leader {
   hadLease = false
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
+  /** Of that version; each write asks for it. */
+  private needsSync: boolean
   private isAnnounced = false
   private awaitsDisk = false
   private readonly ctx: Context
@@ -65,6 +67,7 @@ export class Leader {
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
+    this.needsSync = needsSync(this.set)
     this.epochHistory = durability.epochHistory
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
@@ -198,6 +201,8 @@ export class Leader {
     contact.hasLeft = false
     contact.version = set.version
     contact.lacksSync = receipt.lacksSync === true
+    contact.lacksFile = receipt.lacksFile === true
+    contact.zone = receipt.zone
     contact.waiting = receipt.waiting
     contact.told = commit
     contact.grantedUntil = sentAt + set.leaseMs * LEASE_USED
@@ -278,10 +283,16 @@ export class Leader {
   /** The offset that a server has confirmed as safely as the mode demands, or -1. */
   readonly confirmedBy = (id: string): number => {
     const { ctx, durability } = this
-    const needed = this.set.mode === 'fsync' ? Level.synced : Level.memory
+    const needed = this.needsSync && !this.isExcused(id) ? Level.synced : Level.memory
     if (id === ctx.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
+  }
+
+  /** In the mode `durable`, a server whose operator has switched its file off confirms from memory. */
+  isExcused(id: string): boolean {
+    const { ctx } = this
+    return this.set.mode === 'durable' && (id === ctx.state.id ? !ctx.facts.hasFile : this.contact(id).lacksFile)
   }
 
   /** Whether the commit offset cannot advance before another member confirms more. */
@@ -415,6 +426,7 @@ export class Leader {
   /** We have saved a new version of the set. It takes effect, and the members get it with a heartbeat. */
   spread(set: SyncSet): void {
     this.set = set
+    this.needsSync = needsSync(set)
     this.sendHeartbeats(true)
     this.renew()
     if (!this.over) this.advance()

@@ -14,6 +14,9 @@ export class Contact {
   version = 0
   /** What its receipt for that version said; see `Durability.lacksSync`. */
   lacksSync = false
+  /** What its last receipt said. */
+  lacksFile = false
+  zone: string | undefined
   /** The offset that it has confirmed, at which level, and on which connection. */
   feed = -1
   confirmed = -1

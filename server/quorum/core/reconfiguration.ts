@@ -1,7 +1,6 @@
 /** On the leader: decides which change of the sync set is due next, of its mode or its members. */
 
 import { QUORUM_MODES, type QuorumMode } from '../../config/settings.ts'
-import type { Address } from '../../peers/address.ts'
 import { isMember, MEMBERS_MAX, type Member, mostMembers, type SyncSet, sameAddress } from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Term } from './member-state.ts'
@@ -22,7 +21,7 @@ interface LeaderView {
 
 /** A server, as the leader sees it. */
 interface MemberProgress {
-  /** With its current address. */
+  /** With its current address and zone. */
   readonly member: Member
   /** It answers, and has the committed writes. */
   readonly caughtUp: boolean
@@ -66,7 +65,10 @@ export class Reconfiguration {
     const members = this.mayChangeMembers()
       ? nextMembers(set, this.byRecord(statuses, voters), voters.length)
       : null
-    const moved = set.members.some(member => !sameAddress(member, current.get(member.id)!))
+    const moved = set.members.some(member => {
+      const now = current.get(member.id)!
+      return !sameAddress(member, now) || member.zone !== now.zone
+    })
     if (members === null && !moved && mode === set.mode && leaseMs === set.leaseMs) return null
     return { mode, leaseMs, members: (members ?? set.members).map(({ id }) => current.get(id)!) }
   }
@@ -124,12 +126,13 @@ export class Reconfiguration {
     const { ctx, leader } = this
     const { set } = leader
     const me = ctx.self
-    const listed = (id: string): Address | undefined => set.members.find(member => member.id === id)
+    const listed = (id: string): Member | undefined => set.members.find(member => member.id === id)
     const host = me.host || ctx.seenAs || (listed(me.id)?.host ?? '')
     // Under load a replica never has the latest commit offset, so one that has a recent one counts as caught
     // up.
     const target = Math.max(leader.term.from, ctx.facts.commit.recentOffset)
-    const statuses = [{ member: { ...me, host }, caughtUp: leader.confirmedBy(me.id) >= target }]
+    const own: Member = { ...me, host, zone: ctx.setting.zone }
+    const statuses = [{ member: own, caughtUp: leader.confirmedBy(me.id) >= target }]
     for (const id of new Set([...set.members.map(member => member.id), ...leader.contacts.keys()])) {
       if (id === me.id) continue
       const contact = leader.contact(id)
@@ -138,7 +141,8 @@ export class Reconfiguration {
       const gone = contact.displaced || ctx.now - contact.heardAt > GONE_LEASES * set.leaseMs
       const caughtUp = heard && !gone && leader.confirmedBy(id) >= target
       if (address !== undefined) {
-        statuses.push({ member: { id, host: address.host, port: address.port }, caughtUp })
+        const { zone } = heard ? contact : listed(id)!
+        statuses.push({ member: { id, host: address.host, port: address.port, zone }, caughtUp })
       } else if (gone) leader.contacts.delete(id)
     }
     return statuses
