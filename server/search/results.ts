@@ -131,8 +131,8 @@ export function* bestMatches(
   const query = profile?.watch(ranking.query) ?? ranking.query
   using budget = index.newBudget()
   budget.take(ranking.bytes)
-  const run = yield* metered(profile, PLANNING, Run.begin(index, query, visibility, budget))
-  const { plan } = run
+  using run = new Run(index, query, visibility, budget)
+  yield* metered(profile, PLANNING, run.begin())
   const isAll = query.root.is === 'all' && query.nearest === null && visibility.includesAll
   if (count === 0 && isAll && !tally) return index.store.documents.size
   const top = new TopCollector<Rank>(count === 0 ? 0 : offset + count, orderOf(ranking))
@@ -144,6 +144,7 @@ export function* bestMatches(
     total++
     tally?.(entry.key, 1)
     if (count === 0) return
+    const { plan } = run
     rank.score = isScored ? plan.score(entry) : 0
     rank.distance = query.nearest === null ? 0 : plan.distances[query.nearest.slot]!
     rank.sortKey = sortKeyOf(entry)
@@ -172,13 +173,13 @@ export function* bestMatches(
 }
 
 function* drain(
-  { index, plan }: Run,
+  { index, pace }: Run,
   top: TopCollector<Rank>,
   left: number,
   load: (kept: Kept) => number,
 ): Steps<void> {
   while (top.size > left)
-    if (plan.pace.isDue(LOAD_WORK + load(top.pop() as Kept) / BYTES_PER_UNIT)) yield* index.pause()
+    if (pace.isDue(LOAD_WORK + load(top.pop() as Kept) / BYTES_PER_UNIT)) yield* index.pause()
 }
 
 function bytesOfKept({ match, sortKey, explanation }: Kept): number {
@@ -186,10 +187,11 @@ function bytesOfKept({ match, sortKey, explanation }: Kept): number {
 }
 
 /** Numbers are in the entry. Texts are read from the key, so SORTABLE takes no memory. */
-function sortKeyReader({ index, plan }: Run, { sortBy, query }: Ranking): (entry: Entry) => SortKey {
+function sortKeyReader(run: Run, { sortBy, query }: Ranking): (entry: Entry) => SortKey {
+  const { index, pace } = run
   if (sortBy === null) return () => null
   const { field, name } = sortBy
-  if (field === null) return () => orNull(plan.distances[query.distances.indexOf(name)]!)
+  if (field === null) return () => orNull(run.plan.distances[query.distances.indexOf(name)]!)
   const { flags, number, type } = field
   // As in Redis, an array counts as its JSON text before dialect 3, unless the field is sortable.
   const isByText = field.jsonPath !== null && query.options.dialect < 3 && !flags.has('SORTABLE')
@@ -201,7 +203,7 @@ function sortKeyReader({ index, plan }: Run, { sortBy, query }: Ranking): (entry
   return ({ key }) => {
     const value = index.source.open(key, index.definition) ? (plain(read(index.source)) ?? null) : null
     const text = String(value)
-    plan.pace.spend(LOAD_WORK + text.length / BYTES_PER_UNIT)
+    pace.spend(LOAD_WORK + text.length / BYTES_PER_UNIT)
     if (type === 'NUMERIC' && typeof value === 'number') return value
     if (value === null || (type === 'NUMERIC' && !isByText)) return null
     const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text

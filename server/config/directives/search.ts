@@ -38,14 +38,15 @@ export const search = [
   directive({
     name: 'search-min-prefix',
     kind: integer(1),
-    default: '2',
+    default: '1',
     about: 'a prefix, suffix or infix of fewer bytes matches nothing',
   }),
   directive({
     name: 'search-max-prefix-expansions',
     kind: integer(1, 2n ** 63n - 1n),
-    default: '200',
-    about: 'the most words or tags to which a pattern expands; from 200000 on, more are an error',
+    default: '200000',
+    about:
+      'the most words or tags of a pattern; below the default, further ones are left out without an error',
   }),
   directive({
     name: 'search-multi-text-slop',

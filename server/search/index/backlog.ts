@@ -30,6 +30,10 @@ export class Backlog {
     return !this.isEmpty && (this.isRevising(key) || this.waiting.has(key))
   }
 
+  keys(): string[] {
+    return [...this.waiting, ...this.removals.keys(), ...(this.current === null ? [] : [this.current.key])]
+  }
+
   isRevising(key: string): boolean {
     return this.current?.key === key || this.removals.has(key)
   }

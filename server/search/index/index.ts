@@ -73,6 +73,8 @@ export class Index {
   readonly store: Store
   readonly source: Source
   readonly backlog: Backlog = new Backlog(key => this.read(key))
+  /** Those of running queries. Each is called before a document changes or leaves. */
+  readonly watchers: Set<(key: string, id: number) => void> = new Set()
   /** Whether its scan restores what clients have already seen, as after a load. */
   isRebuilding = false
   /** Its memory may be gone. */
@@ -227,6 +229,7 @@ export class Index {
   private *revise(key: string, id: number, excerpt: Excerpt | null, placer?: Placer): Work {
     if (excerpt === null && id < 0) return
     const { arena } = this.surroundings.keyspace
+    if (id >= 0) for (const watcher of this.watchers) watcher(key, id)
     const revision = new Revision(this.store, key, id)
     let content: Content | null
     try {

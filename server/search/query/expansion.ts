@@ -140,7 +140,7 @@ export class Expansion {
       for (const [word, text] of batch) {
         pace.spend(text.length / TEXT_BYTES_PER_UNIT)
         if (!matches(text) || (text === '' && !findsEmpty)) continue
-        // Whoever has raised the directive to the general limit wants an error rather than a part.
+        // Only who has lowered the directive gets a part. By default, the general limit makes an error.
         if (found.length === most && most < TERMS_MAX) {
           this.plan.query.warnings.add('Max prefix expansions limit was reached')
           return this.listOf(space, found, true)

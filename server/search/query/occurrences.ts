@@ -163,7 +163,6 @@ export class Occurrences {
     const pass = ++this.pass
     const { filter, plan } = this
     const { language, words } = entry
-    const isOld = this.written <= plan.since
     let passed = 0
     let occurrences = 0
     for (const field of this.fields) {
@@ -174,9 +173,7 @@ export class Occurrences {
         const word = words[at]!
         if (word === GAP) passed += this.gap - 2
         const position = passed + at - start
-        let sought = this.sought.get(word)
-        if (sought === undefined || !(isOld || plan.isMeant(word, entry))) continue
-        for (; sought !== undefined; sought = sought.next) {
+        for (let sought = this.sought.get(word); sought !== undefined; sought = sought.next) {
           if (++occurrences > OCCURRENCES_MAX) throw tooMany()
           if (sought.language !== ANY_LANGUAGE && sought.language !== language) continue
           if (this.written <= sought.after) continue

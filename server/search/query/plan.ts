@@ -8,7 +8,7 @@ import { SearchError } from '../error.ts'
 import type { Index } from '../index/index.ts'
 import type { Store } from '../index/store.ts'
 import type { Field } from '../schema/definition.ts'
-import { Pace, type Steps } from '../steps.ts'
+import type { Pace, Steps } from '../steps.ts'
 import { type Entry, GAP, numberAt } from '../storage/entry.ts'
 import { type Interval, isInside } from '../storage/number-rows.ts'
 import { among, EVERY_DOCUMENT, inRanges } from './candidates.ts'
@@ -29,7 +29,7 @@ const GRAPH_CANDIDATES = 4096
 const CLAUSE_BYTES = 512
 
 export class Plan {
-  readonly pace = new Pace()
+  readonly pace: Pace
   /** The distances that the last test has found, as `Query.distances` names them; NaN for none. */
   readonly distances: number[]
   root!: Clause
@@ -43,14 +43,14 @@ export class Plan {
   readonly scoring: Scoring
   private readonly budget: Budget
   private held = 0
-  /** The index's clock when the query began. */
+  /** The index's clock when the plan was begun. */
   readonly since: number
-  /** The numbers of the fields whose words or tags it negates. */
-  private readonly negated = new Set<number>()
-  private negations = 0
+  /** The numbers of the fields in which it seeks words or tags. */
+  private readonly sought = new Set<number>()
   private readonly shapeWork = new ShapeWork()
 
-  private constructor(index: Index, query: Query, budget: Budget) {
+  private constructor(index: Index, query: Query, budget: Budget, pace: Pace) {
+    this.pace = pace
     this.index = index
     this.store = index.store
     this.query = query
@@ -61,11 +61,8 @@ export class Plan {
     this.scoring = new Scoring(query.options, index)
   }
 
-  static *of(index: Index, query: Query, budget: Budget): Steps<Plan> {
-    index.uses++
-    index.dialects.add(query.options.dialect)
-    yield* index.catchUp(query.fieldsUsed)
-    const plan = new Plan(index, query, budget)
+  static *of(index: Index, query: Query, budget: Budget, pace: Pace): Steps<Plan> {
+    const plan = new Plan(index, query, budget, pace)
     plan.root = yield* plan.clauseOf(query.root)
     // Before KNN, `*` only says that there is no filter.
     if (query.nearest !== null && plan.root.kind === 'all') plan.root.frequency = 0
@@ -82,11 +79,11 @@ export class Plan {
     this.budget.take(-this.held)
   }
 
-  /** Whether a document matches. */
+  /** Whether a document matches that the plan `knows`. */
   test(entry: Entry): boolean {
     this.pace.spend(this.clauses)
     if (this.distances.length > 0) this.distances.fill(Number.NaN)
-    return !(entry.written > this.since && this.mayBeExcluded(entry)) && this.root.test(entry)
+    return this.root.test(entry)
   }
 
   /** After a `test` that was true, like the next two. */
@@ -112,22 +109,19 @@ export class Plan {
     throw new SearchError('The query vector has elements that are not finite, or too large')
   }
 
-  /** A term may end during a pause, and another get its number. */
-  isMeant(term: number, entry: Entry): boolean {
-    return entry.written <= this.since || this.store.terms.birthOf(term) <= this.since
-  }
-
   /**
-   * A term that is newer than the query is in none of its clauses, although a negated one may stand for it.
+   * A term that is newer than the plan is in none of its clauses, although one may stand for it. It may also
+   * have got the number of a term that has ended.
    */
-  private mayBeExcluded(entry: Entry): boolean {
-    for (const number of this.negated) {
+  knows(entry: Entry): boolean {
+    if (entry.written <= this.since) return true
+    for (const number of this.sought) {
       const [start, end] = [entry.start(number), entry.end(number)]
       this.pace.spend((end - start) / WORDS_PER_UNIT)
       for (let at = start; at < end; at++)
-        if (entry.words[at] !== GAP && !this.isMeant(entry.words[at]!, entry)) return true
+        if (entry.words[at] !== GAP && this.store.terms.birthOf(entry.words[at]!) > this.since) return false
     }
-    return false
+    return true
   }
 
   /** Of several weights for one clause, the outermost holds. */
@@ -151,12 +145,8 @@ export class Plan {
         return intersection(yield* this.clausesOf(node.parts), node).weigh(weight)
       case 'or':
         return union(yield* this.clausesOf(node.parts)).weigh(weight)
-      case 'not': {
-        this.negations++
-        const part = yield* this.clauseOf(node.part)
-        this.negations--
-        return negation(part).weigh(weight)
-      }
+      case 'not':
+        return negation(yield* this.clauseOf(node.part)).weigh(weight)
       case 'optional':
         return optional(yield* this.clauseOf(node.part)).weigh(weight)
       case 'weighted':
@@ -164,7 +154,7 @@ export class Plan {
       case 'word':
         return yield* this.word(node, weight)
       case 'tag':
-        if (this.negations > 0) this.negated.add(node.field.number)
+        this.sought.add(node.field.number)
         return yield* this.expansion.tags(
           node.field,
           node.patterns,
@@ -196,7 +186,7 @@ export class Plan {
     const { definition } = this.store
     const isAnywhere = node.fields.length > 0 && definition.hints.includes('NOFIELDS')
     const fields = isAnywhere ? definition.fields.filter(({ type }) => type === 'TEXT') : node.fields
-    if (this.negations > 0) for (const { number } of fields) this.negated.add(number)
+    for (const { number } of fields) this.sought.add(number)
     return this.expansion.word({ ...node, fields }, weight)
   }
 

@@ -12,6 +12,11 @@ export class IdSet {
     this.end = end
   }
 
+  has(id: number): boolean {
+    const { bits } = this
+    return bits !== null && id < this.end ? (bits[id >>> 5]! & (1 << id)) !== 0 : this.few.has(id)
+  }
+
   /** False if it was there. */
   add(id: number): boolean {
     const { bits, few } = this

@@ -43,7 +43,7 @@ test.each([
   ['@t:(quick | run) -@b:brown', 'd1'],
   ['"quick brown"', 'd1'],
   ['\\+fox', 'd2'],
-  ['f* | *x | @tags:{*e*}', ''],
+  ['f* | *x | @tags:{*e*}', 'd1 d2 d4'],
   ["'brown quick'", 'd2'],
   ['(quick fox)=>{$slop: 1; $inorder: true}', 'd1'],
   ['(fox quick)=>{$slop: 1; $inorder: true}', ''],

@@ -127,7 +127,7 @@ test('each document is stemmed in its own language', () => {
 test.each([
   ['search-default-scorer', 'dismax', 'xa WITHSCORES', [1, '0', '2']],
   ['search-max-prefix-expansions', '2', '%x%', [2, '0', '1']],
-  ['search-min-prefix', '1', 'y*', [1, '1']],
+  ['search-min-prefix', '2', 'y*', [0]],
 ])('%s %s', (name, value, query, reply) => {
   const room = new SearchRoom({ [name]: value })
   room.load('FT.CREATE i SCHEMA t TEXT', 'HSET 0 t xa,xa', 'HSET 1 t xb,y', 'HSET 2 t xc')
@@ -141,9 +141,9 @@ test('synonyms count as one term, and EXPANDER chooses the forms of a word', () 
   expect(found).toEqual(['0 1 2', '0 2', '1 2'])
 })
 
-test('a pattern stands for its first 200 words', () => {
+test('a pattern stands for all its words', () => {
   const room = texts(...Array.from({ length: 201 }, (_, n) => `ab${100 + n}`))
-  expect(room.find('-ab*')).toBe('200')
+  expect(room.find('-ab*')).toBe('')
 })
 
 test('synonyms that skip the scan hold for later writes, until the next scan', () => {

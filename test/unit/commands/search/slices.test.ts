@@ -1,6 +1,6 @@
 /* Queries and scans that take long: the clock advances whenever they look at it. */
 
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { parseAggregate } from '../../../../server/search/aggregate/request.ts'
 import type { Answer } from '../../../../server/search/steps.ts'
 import { Args } from '../../../../shared/resp/args.ts'
@@ -12,7 +12,7 @@ class SlowRoom extends SearchRoom {
   readonly client = this.connect()
 
   constructor() {
-    super({ 'search-max-prefix-expansions': '200000' })
+    super()
     for (let n = 0; n < DOCUMENTS; n++) this.ask(`HSET ${n} n ${n} t old${n}`)
   }
 
@@ -126,7 +126,53 @@ test.each(['@t:{old*}', `@n:[0,${DOCUMENTS}]`])(
   },
 )
 
-test.each(['-@t:{new}', '-@t:{ne*}', '-@w:new', '-(-(-news))'])(
+const REWRITES = {
+  'in place': (key: string, fields: string) => [`HSET ${key} ${fields}`],
+  'as a new key': (key: string, fields: string) => [`DEL ${key}`, `HSET ${key} ${fields}`],
+  'as a large document': (key: string, fields: string) => [`DEL ${key}`, `HSET ${key} ${fields} w ${LARGE}`],
+}
+const LARGE = Array.from({ length: 6000 }, (_, n) => `word${n % 900}`).join()
+
+describe.each(Object.entries(REWRITES))('documents that are rewritten %s meanwhile', (how, rewrite) => {
+  const isLarge = how.includes('large')
+
+  test.each(['@t:{o*}', `@n:[-${DOCUMENTS},${DOCUMENTS}]`, '-@t:{x}', '*'])('are found once by %s', query => {
+    const room = new SlowRoom().load('FT.CREATE i SCHEMA n NUMERIC t TAG w TEXT').slow()
+    room.begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 0')
+    room.finish()
+    let count = 0
+    expect(room.begin(`FT.SEARCH i ${query} LIMIT 0 9999 RETURN 1 n TIMEOUT 0`)).toBeUndefined()
+    const reply = room.finish(() => {
+      for (let n = 0; n < 3 && count < (isLarge ? 6 : 200); n++) {
+        const key = String(DOCUMENTS - 1 - ((++count * 211) % 300))
+        room.load('MULTI', ...rewrite(key, `n -${count} t oa${count}`), 'EXEC')
+      }
+    })
+    const [total, ...results] = parsed(reply)
+    expect([total, new Set(results.filter((_, n) => n % 2 === 0)).size]).toEqual([DOCUMENTS, DOCUMENTS])
+  })
+})
+
+test('the nearest documents are found while they are replaced', () => {
+  const room = new SlowRoom()
+  const vector = (n: number) => Buffer.from(Float32Array.of(n + 0.1).buffer).toString('latin1')
+  const put = (n: number) => room.raw(['HSET', `${n}`, 'v', vector(n)])
+  for (let n = 0; n < DOCUMENTS; n++) put(n)
+  room.load('FT.CREATE i SCHEMA n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2').slow()
+  room.begin('FT.SEARCH i * LIMIT 0 0 TIMEOUT 0')
+  room.finish()
+  const query = ['FT.SEARCH', 'i', '-@n:[-2,-1]=>[KNN 3 @v $q AS d]', 'PARAMS', '2', 'q', vector(0)]
+  const options = 'SORTBY d NOCONTENT DIALECT 2 TIMEOUT 0'.split(' ')
+  expect(parsed(room.raw([...query, ...options], room.client))).toBeUndefined()
+  const reply = room.finish(() => {
+    room.load('MULTI', 'DEL 1')
+    put(1)
+    room.load('EXEC')
+  })
+  expect(parsed(reply)).toEqual([3, '0', '1', '2'])
+})
+
+test.each(['-@t:{new}', '-@t:{ne*}', '-@w:new', '-(-(-newed))'])(
   '%s excludes what gets that term meanwhile',
   query => {
     const room = new SlowRoom().load('FT.CREATE i SCHEMA n NUMERIC t TAG t AS w TEXT').slow()
