@@ -32,7 +32,10 @@ export const CONFLICT = 'CONFLICT'
 export interface KeyCopies {
   /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
   wasWritten(db: number, key: Uint8Array): boolean
-  /** At the source. */
+  /** At the source: a client has written or deleted it here since the slot was opened, and it has not moved. */
+  isWrittenHere(db: number, key: Uint8Array): boolean
+  /** Those of such keys that do not exist. Their copies at the target have yet to be deleted. */
+  tombstones(slot: number): Uint8Array[]
   yieldsTo(db: number, key: Uint8Array): Yielding
   /** Runs the change by which a key arrives or leaves, which is no write of a client. */
   move(db: number, key: Uint8Array, change: () => void): void

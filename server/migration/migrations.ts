@@ -19,12 +19,14 @@ import type { Engine } from '../engine/engine.ts'
 import { CONFLICT, type Yielding } from '../engine/router.ts'
 import type { Server } from '../engine/server.ts'
 import type { OutcomeWait } from '../engine/waiting/outcome-wait.ts'
+import { dumpPayload } from '../rdb/dump-payload.ts'
+import type { RdbWriter } from '../rdb/write/rdb-writer.ts'
 
 /** A key with everything that the target needs. */
 export type Parcel = {
   key: Uint8Array
-  /** In DUMP's format. */
-  payload: Uint8Array
+  /** In DUMP's format; null for a tombstone (cluster/routing/open-slots.ts). */
+  payload: Uint8Array | null
   /** Wall-clock ms, or -1. */
   expireAt: number
   /** If the target has that, it stays, and the key counts as arrived. */
@@ -155,7 +157,10 @@ export class Migrations {
     for (const { key } of arrived) {
       // One that has expired meanwhile does so at the target.
       const ref = db.table.peek(key)
-      if (ref === 0) continue
+      if (ref === 0) {
+        server.router?.openSlots.move(index, key, () => {})
+        continue
+      }
       db.writeRecord(ref)
       db.remove()
       words.push(key)
@@ -172,6 +177,17 @@ export class Migrations {
     while (this.kept.length > 0 && now - this.kept[0]!.idleSince > KEPT_MS)
       this.kept.shift()!.client.destroy()
   }
+}
+
+/** Of RDB; every target reads it. */
+const OLDEST_VERSION = 9
+/** A string that has expired long ago. Unlike a DEL, the target takes it for a part of the move. */
+const EXPIRED = ['1', dumpPayload(emptyString, false, OLDEST_VERSION), 'REPLACE', 'ABSTTL']
+
+/** Its type, and its length. */
+function emptyString(writer: RdbWriter): void {
+  writer.byte(0)
+  writer.byte(0)
 }
 
 const CONNECTING = 'IOERR error or timeout connecting to the client'
@@ -241,8 +257,9 @@ class Migration {
     for (const parcel of parcels) {
       const { key, payload, expireAt } = parcel
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
-      const words = [asking ? 'RESTORE-ASKING' : 'RESTORE', key, String(ttl), payload]
-      this.ask(parcel, replace && parcel.yieldsTo !== 'any copy' ? [...words, 'REPLACE'] : words)
+      const replaces = replace && parcel.yieldsTo !== 'any copy' ? ['REPLACE'] : []
+      const rest = payload === null ? EXPIRED : [String(ttl), payload, ...replaces]
+      this.ask(parcel, [asking ? 'RESTORE-ASKING' : 'RESTORE', key, ...rest])
     }
     this.sent = true
     this.unsent = target.client.unsentBytes

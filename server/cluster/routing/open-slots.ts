@@ -9,15 +9,23 @@
  *   <slot>           The target has got a key of it. At the source this note is a `SourceState` instead.
  *   <slot> <digest>  A client has written or deleted the key with that digest. The number of a database
  *                    other than 0 follows.
+ *
+ * A key that a client deletes at the source may have a copy at the target, from a MIGRATE that has failed. So
+ * the source keeps a *tombstone*: it goes on answering for that key and lists it, and MIGRATE sends it as a
+ * deletion. With or without a sync set, the source has this note for each key that clients write:
+ *
+ *   <slot> <digest> name   The key's name. The note is a tombstone while the key does not exist.
  */
 import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
+import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { KeyCopies, Yielding } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
 import type { SyncSetFacts } from '../core/state.ts'
 import type { Topology } from '../topology.ts'
 
 const KIND = 'open-slot'
+const NAME = ' name'
 
 type Role = 'source' | 'target'
 
@@ -74,7 +82,11 @@ export class OpenSlots implements KeyCopies {
     if (isReplica || loading || !topology.isOpen(slot)) return
     const role = topology.migrating.has(slot) ? 'source' : 'target'
     if (role === 'target') this.note(String(slot), role)
-    if (!this.isMoving) this.note(nameOf(db, buf.subarray(off, off + len)), role)
+    if (this.isMoving) return
+    const name = nameOf(db, buf.subarray(off, off + len))
+    this.note(name, role)
+    if (role === 'source' && db === 0 && server.metadata.get(KIND, name + NAME) === undefined)
+      server.metadata.set(KIND, name + NAME, latin1(buf, off, len))
   }
 
   // At the target -------------------------------------------------------------------------------------------
@@ -98,10 +110,29 @@ export class OpenSlots implements KeyCopies {
       this.isMoving = false
     }
     // A key that has been sent back may come again with later writes.
-    if (metadata.count(KIND) > 0) metadata.delete(KIND, nameOf(db, key))
+    if (metadata.count(KIND) === 0) return
+    const name = nameOf(db, key)
+    metadata.delete(KIND, name)
+    metadata.delete(KIND, name + NAME)
   }
 
   // At the source -------------------------------------------------------------------------------------------
+
+  isWrittenHere(db: number, key: Uint8Array): boolean {
+    const { metadata } = this.server
+    if (metadata.count(KIND) === 0 || !this.topology.migrating.has(slotOfKey(db, key))) return false
+    return metadata.get(KIND, nameOf(db, key) + NAME) !== undefined
+  }
+
+  tombstones(slot: number): Uint8Array[] {
+    const { keyspace, metadata } = this.server
+    if (!this.topology.migrating.has(slot)) return []
+    return metadata
+      .entries(KIND)
+      .filter(([name]) => name.endsWith(NAME) && name.startsWith(`${slot} `))
+      .map(([, key]) => latin1Bytes(key))
+      .filter(key => keyspace.databases[0]!.table.peek(key) === 0)
+  }
 
   /** Before we serve after an accepted loss: it may have undone the move of any key that was leaving. */
   lossAccepted(): void {

@@ -225,7 +225,8 @@ export class SlotRouter implements Router {
 
   /**
    * Whether any of the keys are here, any are not, and any differ. A key that MIGRATE is sending counts as
-   * here even if it has expired since: its copy would overwrite what a client writes at the target.
+   * here even if it has expired since: its copy would overwrite what a client writes at the target. So does
+   * a tombstone.
    */
   private presence(requests: readonly Queued[]): { present: boolean; missing: boolean; several: boolean } {
     const { keyspace, migratingKeys } = this.server
@@ -238,8 +239,10 @@ export class SlotRouter implements Router {
         const name = args.text(at[i]!)
         first ??= name
         found.several ||= name !== first
-        const live = keyspace.databases[0]!.presence(args.view(at[i]!)) === 'live'
-        found[live || migratingKeys.has(name) ? 'present' : 'missing'] = true
+        const key = args.view(at[i]!)
+        const live = keyspace.databases[0]!.presence(key) === 'live'
+        const isHere = live || migratingKeys.has(name) || this.openSlots.isWrittenHere(0, key)
+        found[isHere ? 'present' : 'missing'] = true
       }
     }
     return found

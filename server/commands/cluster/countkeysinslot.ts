@@ -22,6 +22,9 @@ export const countkeysinslot = command<ServerContext>({
     server.confirmation.commit.showsAll(ctx.client)
     if (slot === null) reply.error(errors.notInteger)
     else if (slot < 0 || slot >= SLOT_COUNT) reply.error('ERR Invalid slot')
-    else reply.integer(server.keyspace.keysInSlot(Number(slot)))
+    else
+      reply.integer(
+        server.keyspace.keysInSlot(Number(slot)) + server.router!.openSlots.tombstones(Number(slot)).length,
+      )
   },
 })

@@ -1,4 +1,7 @@
-/** CLUSTER GETKEYSINSLOT: like the count, it includes keys that have expired but are not deleted yet. */
+/**
+ * CLUSTER GETKEYSINSLOT. Like the count, it includes keys that have expired but are not deleted yet, and the
+ * tombstones of a slot that moves key by key.
+ */
 
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { command } from '../../../shared/command/command.ts'
@@ -36,7 +39,12 @@ export const getkeysinslot = command<NodeContext>({
     // A tool that moves a slot takes a shorter list for all that is left, and the slot's other keys are lost.
     if (isVisible !== null && !refs.every(isVisible))
       return reply.error('NOPERM No permissions to access a key')
-    reply.array(refs.length)
+    const isShort = ctx.db.index === 0 && refs.length < count
+    const deleted = isShort ? server.router!.openSlots.tombstones(Number(slot)) : []
+    deleted.splice(Number(count) - refs.length)
+    if (isVisible !== null && deleted.length > 0) return reply.error('NOPERM No permissions to access a key')
+    reply.array(refs.length + deleted.length)
+    for (const key of deleted) reply.bulkBytes(key)
     for (const ref of refs) {
       records.load(ref)
       reply.bulk(records.bytes, records.keyAt, records.keyLength)

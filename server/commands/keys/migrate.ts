@@ -114,7 +114,11 @@ function pack(
   const compression = server.store.bool('rdbcompression')
   const parcels: Parcel[] = []
   for (let i = firstKey; i < firstKey + keyCount; i++) {
-    if (db.read(args, i) === 0) continue
+    if (db.read(args, i) === 0) {
+      if (!copy && server.router?.openSlots.isWrittenHere(db.index, args.view(i)))
+        parcels.push({ key: args.bytes(i), payload: null, expireAt: -1, yieldsTo: 'a write' })
+      continue
+    }
     parcels.push({
       key: args.bytes(i),
       payload: dumpValue(values, db, compression, fileTarget(server)),

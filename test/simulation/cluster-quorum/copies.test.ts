@@ -85,6 +85,19 @@ test('a slot that is opened after an accepted loss is served, and its source has
   expect(await valuesAfterFix()).toEqual(['old', 'old', 'new', 'new', 'old'])
 })
 
+test('a key that is deleted after a failed MIGRATE stays deleted, also after a failover', async () => {
+  const { it, migrate, valuesAfterFix } = start()
+  it.openSlot()
+  migrate('COPY KEYS', 'rewritten', 'deleted', 'failed')
+  it.ask(it.a[0], `DEL ${keyOf('deleted')} ${keyOf('rewritten')}`)
+  it.ask(it.a[0], `PEXPIRE ${keyOf('failed')} 1`)
+  it.elect(it.a[1])
+  expect(['deleted', 'failed'].map(name => it.ask(it.a[1], `GET ${keyOf(name)}`))).toEqual(['$-1', '$-1'])
+  it.demand(it.a[1], `SET ${keyOf('rewritten')} new`)
+  expect(it.ask(it.a[1], `CLUSTER COUNTKEYSINSLOT ${SLOT}`)).toBe(':5')
+  expect(await valuesAfterFix()).toEqual(['new', '$-1', 'old', '$-1', 'old'])
+})
+
 test('a late copy overwrites no write at the target, also after a failover there', async () => {
   const { atTarget, it, migrate, valuesAfterFix } = start()
   it.openSlot()
