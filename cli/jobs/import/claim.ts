@@ -1,8 +1,10 @@
 /** One import at a time writes to a target: a forgotten one would undo what applications write later. */
 import { randomUUID } from 'node:crypto'
+import { errorIn } from '../../core/connect/values.ts'
+import { sentence } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { warn } from '../../core/output/output.ts'
-import type { Side } from './side.ts'
+import { Disturbed, type Side } from './side.ts'
 
 /** Going on would destroy data, so the user is not told to repeat the command. */
 export class Unsafe extends Mistake {}
@@ -20,6 +22,14 @@ export async function claim(target: Side): Promise<void> {
   const other = clients.find(line => line.includes(` name=${PREFIX}`) && !line.includes(NAME))
   if (other !== undefined)
     throw new Unsafe(`Another import writes to the target (${other.split(' ', 2).join(' ')}); end it first.`)
+}
+
+/** From here on a Holdfast refuses other writers, for as long as this process stays connected. */
+export async function lockOut(target: Side): Promise<boolean> {
+  const replies = await target.askAll('REPLCONF', 'RESTORE-LOCK', '')
+  const delay = replies.map(errorIn).find(error => error?.startsWith('TRYAGAIN'))
+  if (delay) throw new Disturbed(sentence(`The target is not ready: ${delay}`))
+  return replies.every(reply => reply === 'OK')
 }
 
 /** @param id null if nothing was announced */

@@ -16,7 +16,7 @@ import { count, print, warn } from '../../core/output/output.ts'
 import { Announcement, tellUndo } from '../restore/announcement.ts'
 import { Belongings } from './belongings.ts'
 import { Changes } from './changes.ts'
-import { claim, expectAnnounced, Unsafe } from './claim.ts'
+import { claim, expectAnnounced, lockOut, Unsafe } from './claim.ts'
 import { Definitions, indexesOf, recipesIn, UNTOLD } from './definitions.ts'
 import { followLog } from './feeds.ts'
 import type { ImportFlags } from './flags.ts'
@@ -124,7 +124,8 @@ class Import {
     if (flags.replace) this.copiedMax = keys
     const holdings = await holdingsOf(route)
     if (holdings !== null && !isTold) {
-      if (!announcement.isAdmitted) {
+      // A shard forgets the import when another client writes to it.
+      if (!announcement.isAdmitted || route.destinations.some(({ pending }) => !pending)) {
         if (flags.dryRun) await dryRun(route, await mayReplicate(route))
         throw new Mistake(
           `${holdings}; --replace deletes what the source lacks, and --merge keeps it. Both overwrite what ` +
@@ -132,7 +133,7 @@ class Import {
         )
       }
       await expectSourceData(route, Infinity)
-      this.tell('Resuming the unfinished import: what others wrote to the target is deleted or reverted.')
+      this.tell('Resuming the unfinished import.')
     }
     if (!isTold && route.destinations[0]!.pending === null) this.again = 'run it again with --replace'
     this.isFresh = holdings === null
@@ -154,11 +155,22 @@ class Import {
     return until(open, { waitMs: this.finder.target.patienceMs, gaveUp: why => this.incomplete(why) })
   }
 
+  private async lock(route: Route): Promise<void> {
+    const isLocked = await lockOut(route.target)
+    if (!isLocked && this.disturbances === 0)
+      this.tell('The target cannot refuse other writers. Let nobody write to it: the import undoes that.')
+    const wasEmpty = this.isFresh && this.announced === null && !this.flags.replace
+    if (wasEmpty && (await holdingsOf(route)) !== null)
+      throw new Unsafe('Another client has just written to the target, so this import does not begin.')
+  }
+
   private async work(route: Route): Promise<number> {
     const { flags } = this
     const { destinations } = route
+    if (this.disturbances > 0) await claim(route.target)
+    // With --merge the target may be in use, and only keys of the source's names are overwritten.
+    if (!flags.merge) await this.lock(route)
     if (this.disturbances > 0) {
-      await claim(route.target)
       await expectAnnounced(route.target, this.announced)
       await expectSourceData(route, this.copiedMax)
     }

@@ -3,6 +3,7 @@
  *
  *   REPLCONF RESTORE-BEGIN "id source-time plan"   the time that undoes it; 0 without backups
  *   REPLCONF RESTORE-END "id source-time"
+ *   REPLCONF RESTORE-LOCK ""                       only connections of this name may write until the end
  *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
  *   REPLCONF RESTORE-TERMS ""                      those of server/backup/terms.ts, as a JSON array
  *
@@ -22,6 +23,7 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
     ctx.reply.bulkText(`[${ctx.server.metadata.entries('backup-term').map(([, term]) => term)}]`)
     return true
   }
+  if (args.is(1, 'RESTORE-LOCK')) return lock(ctx)
   const isEnd = args.is(1, 'RESTORE-END')
   const isQuestion = args.is(1, 'RESTORE-PENDING')
   if (!isEnd && !isQuestion && !args.is(1, 'RESTORE-BEGIN')) return false
@@ -30,6 +32,21 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
     reply.error('NOPERM Only a user who may run RESTORE announces a restore')
   else if (isQuestion) reply.bulkText(server.metadata.get('restore', 'pending') ?? '')
   else announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
+  return true
+}
+
+/** See engine/admission/sole-writer.ts. */
+function lock(ctx: NodeContext): true {
+  const { client, reply, server } = ctx
+  const mayLock = client.name !== '' && server.host.users.get(client.user)?.mayRun('restore')
+  const error = mayLock
+    ? refusal(ctx)
+    : 'NOPERM Only a named connection that may run RESTORE locks out others'
+  if (error !== null) reply.error(error)
+  else {
+    server.metadata.set('restore', 'writer', client.name)
+    reply.ok()
+  }
   return true
 }
 
@@ -44,6 +61,9 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
   const undoMs = pendingId === id ? Number(firstMs) : timeMs
   if (!isEnd) metadata.set('restore', 'pending', `${undoMs} ${text}`)
   else if (pendingId === id) metadata.delete('restore', 'pending')
+  // Another restore takes over from an import.
+  if (isEnd ? pendingId === id : metadata.get('restore', 'writer') !== ctx.client.name)
+    metadata.delete('restore', 'writer')
   if (!isEnd) ctx.server.restorer = ctx.client
   ctx.server.journal?.restores({ sourceMs: Number(source), isEnd }, undoMs)
   ctx.reply.integer(undoMs)

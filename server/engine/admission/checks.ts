@@ -20,6 +20,7 @@ import type { Server } from '../server.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { needOf } from './arena-room.ts'
 import { LEAVES_KEYS } from './demands.ts'
+import type { SoleWriter } from './sole-writer.ts'
 
 /** A proxy before shards sends these for its client. They reach no data, and anybody may run RESET. */
 const OF_PROXY = new Set(['asking', 'discard', 'unwatch'])
@@ -30,10 +31,12 @@ export class Checks {
    * began.
    */
   full: boolean
+  readonly soleWriter: SoleWriter
   private readonly server: Server
   private readonly admission: AdmissionState
 
-  constructor(server: Server, admission: AdmissionState) {
+  constructor(server: Server, admission: AdmissionState, soleWriter: SoleWriter) {
+    this.soleWriter = soleWriter
     this.full = false
     this.server = server
     this.admission = admission
@@ -151,6 +154,12 @@ export class Checks {
     return readOnly && this.isReplica ? errors.readOnly : null
   }
 
+  /** No import is filling this server, or the command writes nothing, or it only moves keys between shards. */
+  importing(client: Client, { name }: CommandEntry, flags: number): string | null {
+    if (this.soleWriter.name === null || !writes(flags) || (flags & flagBit.asking) !== 0) return null
+    return name === 'migrate' ? null : this.soleWriter.refusal(client)
+  }
+
   /** A RESP2 connection with subscriptions may run only commands about subscriptions. */
   subscribed(client: Client, entry: CommandEntry): string | null {
     if (!client.has(clientState.subscribed) || client.resp3 || SUBSCRIBED_COMMANDS.has(entry.name))
@@ -168,6 +177,9 @@ export class Checks {
     // A standby that refuses clients for lack of data gets that data from this stream.
     const fence = isStream ? null : this.server.authority.refusal
     if (fence !== null && needsData(flags & flagBit.admin ? flags | flagBit.stale : flags)) return fence
+    const isRead = this.isReplica && !isStream && (flags & READS) !== 0
+    const wrong = isRead ? this.server.divergence.readRefused() : null
+    if (wrong !== null) return wrong
     if ((flags & flagBit.stale) !== 0 || !this.isReplica || admission.linkUp()) return null
     if (!this.server.settings.replicaServeStaleData) return errors.masterDown
     // Under quorum writes, no data is not stale data.

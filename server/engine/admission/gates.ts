@@ -16,6 +16,7 @@ import { Checks } from './checks.ts'
 import { demandsOf, type OwnDemands } from './demands.ts'
 import { HEAP_FULL } from './heap-room.ts'
 import { ScriptChecks } from './script-checks.ts'
+import { SoleWriter } from './sole-writer.ts'
 
 /**
  * While memory is farther below maxmemory than this, requests skip the comparison. Logs and buffers cannot
@@ -63,7 +64,7 @@ export class Gates {
     this.closed = flagBit.protected
     this.memoryMark = Number.POSITIVE_INFINITY
     this.nearLimit = false
-    this.checks = new Checks(server, admission)
+    this.checks = new Checks(server, admission, new SoleWriter(server, () => this.refresh()))
     this.scripts = new ScriptChecks(server, admission, this.checks)
     this.ownDemands = entry => entry.flags
     this.server = server
@@ -110,7 +111,7 @@ export class Gates {
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
-    if (server.keyspace.arena.crowded) closed |= writes
+    if (server.keyspace.arena.crowded || this.checks.soleWriter.name !== null) closed |= writes
     if (this.quorum !== null) closed |= this.quorum.flags
     if (server.busy !== null || server.buffers.isTight || server.router?.stats.enabled) closed |= -1
     if (server.pauses.deferring || server.pauses.until > 0 || server.monitors.size > 0) closed |= -1
@@ -182,6 +183,8 @@ export class Gates {
     if (pauses) return 'postpone'
     const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
     if (withoutQuorum !== null) return withoutQuorum
+    const duringImport = checks.importing(client, entry, flags)
+    if (duringImport !== null) return { error: duringImport }
     if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name))
       return this.server.heapRoom.queues(client) ? 'queue' : { error: HEAP_FULL }
     return checks.awaitsKeys(client, entry, args) ? 'postpone' : 'run'

@@ -89,7 +89,10 @@ export class ScriptChecks {
     if ((flags & flagBit.write) !== 0 && !terms.wrote) {
       const refusal = obeyed
         ? null
-        : (this.checks.noWrites() ?? this.admission.diskError() ?? this.checks.noReplicas())
+        : (this.checks.noWrites() ??
+          this.admission.diskError() ??
+          this.checks.noReplicas() ??
+          this.checks.importing(client, entry, flags))
       if (refusal !== null) return `-${refusal}`
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0

@@ -38,6 +38,16 @@ describe.skipIf(!hasOracles)('the safety of an import', () => {
     expect(await ask(ours, 'MGET a b c')).toEqual(['1', '2', '3'])
   })
 
+  test('the target refuses other writers, and a write after an interruption is never reverted', async () => {
+    await ask(redis, 'SET a 1')
+    const run = await follow(url(redis, 'dump'), at(ours))
+    expect(String(await ask(ours, 'SET a 2').catch(String))).toContain('IMPORTING')
+    run.child.kill('SIGKILL')
+    await run.ended
+    await eventually(async () => expect(await ask(ours, 'SET a 2')).toBe('OK'))
+    expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('--replace deletes')
+  })
+
   test('a second import is refused', async () => {
     const run = await follow(url(redis, 'dump'), at(ours))
     expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('Another import')
