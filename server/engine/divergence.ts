@@ -36,6 +36,8 @@ interface Server {
 
 type Source = 'primary' | 'file'
 
+const OUTVOTED =
+  'MASTERDOWN The data of this replica differs from that of the majority; "holdfast verify --repair" replaces it.'
 const NAME_MAX = 64
 /** An argument that an error repeats is recognised by this many bytes. */
 const ECHO_BYTES = 16
@@ -67,6 +69,8 @@ const ABOUT_DATA: readonly string[] = [
 export class Divergence {
   /** The command that the replica could not apply; null while its data is its primary's. */
   command: string | null = null
+  /** A comparison has found that a majority of the members has other data (server/verify). */
+  isOutvoted = false
   /** Set by replication: the data no longer matches its replication ID and offset. */
   onBegin: () => void = () => {}
   private onEnd: (() => void) | undefined
@@ -158,6 +162,11 @@ export class Divergence {
     const { settings, store } = this.server
     const behavior = store.text('propagation-error-behavior')
     return source === 'file' ? behavior === 'panic' : behavior !== 'ignore' && settings.replicaReadOnly
+  }
+
+  /** The error for a read on this replica, or null. */
+  readRefused(): string | null {
+    return this.isOutvoted && !this.server.store.bool('replica-promote-diverged') ? OUTVOTED : null
   }
 
   /** The error for a promotion, or null when this server may become a primary. */

@@ -80,6 +80,14 @@ export class Checks {
     if (report !== null) this.running!.hear(peer, report)
   }
 
+  /** Whether the last check that this server has led has found that replica outside the majority. */
+  isOutvoted(peer: ReplicaPeer): boolean {
+    if (this.grounds === null) return false
+    const { check, outcome } = this.grounds
+    const group = outcome.members[check.seats.findIndex(seat => seat.peer === peer)]?.group ?? null
+    return group !== null && group !== majorityOf(outcome.members)
+  }
+
   /** Orders a replica to replace its data by ours. Returns null, or the error. */
   repair(id: string, runId: string): string | null {
     const { grounds, parts } = this

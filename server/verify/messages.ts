@@ -12,6 +12,7 @@ import {
   listOf,
   matching,
   oneOf,
+  optional,
   orNull,
   parsed,
   record,
@@ -44,6 +45,8 @@ const difference = record({
   detail: line,
   /** Those names, as `keyText`. */
   keys: listOf(line),
+  /** A majority agrees on other data, so this member's is known to be wrong. */
+  isOutvoted: optional(flag),
 })
 export interface Difference extends Infer<typeof difference> {}
 

@@ -68,7 +68,19 @@ export class Participant {
   forget(): void {
     this.stop()
     this.seenBy = ''
-    this.difference = null
+    this.note(null)
+  }
+
+  private note(difference: Difference | null): void {
+    this.difference = difference
+    this.parts.server.divergence.isOutvoted = difference?.isOutvoted === true && !this.mayDiffer
+  }
+
+  /** Whether the operator has let this replica have data of its own. */
+  private get mayDiffer(): boolean {
+    const { keyspace, settings, skippedKeys } = this.parts.server
+    const hasOwn = !settings.replicaReadOnly || !settings.replicaIgnoreMaxmemory || skippedKeys > 0
+    return keyspace.state.isReplica && hasOwn
   }
 
   tick(): void {
@@ -109,10 +121,9 @@ export class Participant {
   }
 
   private refusalOf({ version, isAsked }: TallyOrder): string | null {
-    const { keyspace, settings, skippedKeys } = this.parts.server
-    const mayDiffer = !settings.replicaReadOnly || !settings.replicaIgnoreMaxmemory || skippedKeys > 0
+    const { keyspace } = this.parts.server
     if (version !== DIGEST_VERSION) return 'its release makes other digests'
-    if (keyspace.state.isReplica && mayDiffer && !isAsked) return 'its directives let its data differ'
+    if (this.mayDiffer && !isAsked) return 'its directives let its data differ'
     return keyspace.snapshotRunning ? OTHER_SNAPSHOT : null
   }
 
@@ -144,7 +155,7 @@ export class Participant {
       logger.warning(`The data of this server differs: ${difference.detail}. Run "holdfast verify".`)
     else if (this.difference !== null)
       logger.notice('The data of this server equals that of the others again.')
-    this.difference = difference
+    this.note(difference)
   }
 
   /** After this turn: the link must not end while it applies the order. */

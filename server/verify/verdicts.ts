@@ -21,6 +21,6 @@ export function verdictsOf({ members, offset, hasMore }: Outcome): EndOrder['ver
     const number = `${hasMore ? 'at least ' : ''}${count(Math.max(1, keys.length), 'key')}`
     const others = majority === null ? 'another member and no majority agreed' : 'the majority'
     const detail = `at offset ${offset} it differed in ${number} from ${others}`
-    return { runId, difference: { detail, keys: keys.slice(0, KEYS_MAX) } }
+    return { runId, difference: { detail, keys: keys.slice(0, KEYS_MAX), isOutvoted: majority !== null } }
   })
 }

@@ -14,12 +14,9 @@ import {
 import { survey, surveyCluster, surveySite } from '../../core/deployment/survey.ts'
 import { attempt } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
-import { operate } from '../../core/operation/operation.ts'
 import { expectOwnPrimary } from '../../core/sites/refusal.ts'
-import { failOver } from '../cluster/failover.ts'
 import { libraryProblems } from '../cluster/libraries.ts'
 import { shardOf } from '../cluster/nodes.ts'
-import { promote } from '../failover/failover.ts'
 
 export interface Group {
   readonly name: string
@@ -27,8 +24,6 @@ export interface Group {
   readonly target: Target
   /** Their INFO as it is now; the primary is the first. */
   look(): Promise<readonly Server[]>
-  /** Makes that replica the primary, without the loss of a write. */
-  handOver(to: string): Promise<void>
 }
 
 export interface Found {
@@ -51,21 +46,12 @@ async function siteGroup(connections: Connections, found: Site): Promise<Group> 
   const { watch } = found.watch === null ? await withSentinels(connections, found) : found
   const { target } = connections
   const scope = watch === null ? {} : { name: watch.name, seeds: watch.sentinels }
-  const handOver = async (to: string): Promise<void> => {
-    if (watch === null)
-      throw new Mistake(
-        `The primary must hand over first: name the sentinels as the target, or make ${to} the primary.`,
-      )
-    await operate({ ...target, name: watch.name }, { seeds: watch.sentinels }, op =>
-      promote(op, { to, coordinated: true }),
-    )
-  }
   const look = async (): Promise<readonly Server[]> => {
     const servers = serversOf(await survey(connections, scope))
     if (servers.length === 0) throw new Mistake('No sentinel answers.')
     return servers
   }
-  return { name: watch?.name ?? found.servers[0]!.where, target, look, handOver }
+  return { name: watch?.name ?? found.servers[0]!.where, target, look }
 }
 
 /** With the sentinels that its primary has heard of, if they answer and lead to the same process. */
@@ -89,10 +75,6 @@ function shardGroups(connections: Connections, { shards, unassigned }: Cluster):
       if (shard === undefined) throw new Mistake(`${where} is in no shard any more.`)
       return shard.servers
     }
-    const handOver = async (to: string): Promise<void> => {
-      const heir = (await look()).find(each => each.where === to)
-      await operate(target, {}, op => failOver(op, heir?.id ?? to))
-    }
-    return { name: `shard ${at + 1}`, target, look, handOver }
+    return { name: `shard ${at + 1}`, target, look }
   })
 }

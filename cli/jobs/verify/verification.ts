@@ -24,6 +24,8 @@ export interface Verified extends Comparison {
 }
 
 const POLL_MS = 100
+/** The primary makes two attempts in this time. */
+const HANDOVER_MS = 30_000
 /** They outlast a usual failover. */
 const RETRIES_MS = [500, 1000, 2000, 4000]
 /** A standby finds a new primary within this time. It may also be away for days. */
@@ -119,21 +121,23 @@ export class Verification {
         throw new Mistake(`${syncing.where} must complete its full sync before another repair.`)
       if (odd.role !== 'primary') await this.resync(odd)
       else if (hasHandedOver) throw new Mistake(`The new primary ${odd.address} differs too.`)
-      else await this.handOver(odd)
+      else await this.awaitHandover(odd)
       hasHandedOver ||= odd.role === 'primary'
       await this.compare()
     }
   }
 
-  /** A full sync from this primary would spread its data, so it becomes a replica first. */
-  private async handOver(primary: Compared): Promise<void> {
-    const successor = this.servers.find(
-      (server, at) => this.comparison.members[at]!.state === 'equal' && server.info?.priority,
+  /** A full sync from this primary would spread its data. It hands over by itself, if it can. */
+  private async awaitHandover({ address, runId }: Compared): Promise<void> {
+    warn(`The primary ${address} differs from the majority, and hands over.`)
+    for (const latest = nowMs() + HANDOVER_MS; nowMs() < latest; await this.pause('the handover')) {
+      const found = await attempt(this.group.look())
+      const info = found instanceof Mistake ? null : found[0]!.info
+      if (info?.role === 'primary' && info.runId !== runId) return
+    }
+    throw new Mistake(
+      `The primary ${address} has not handed over; make a member of the majority the primary, and repeat this.`,
     )
-    if (successor === undefined)
-      throw new Mistake('The primary differs, and no member of the majority may replace it.')
-    warn(`The primary ${primary.address} differs from the majority; ${successor.where} is to take over.`)
-    await this.group.handOver(successor.where)
   }
 
   private async resync(odd: Compared): Promise<void> {

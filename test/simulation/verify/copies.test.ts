@@ -20,6 +20,7 @@ test('a standby that was copied from a wrong primary does not outvote the others
   for (const each of it.west) resync(each)
   it.untilFollowing(it.west)
   expect(states(await verify(it.world, it.east))).toBe('differs equal equal differs differs differs')
+  it.watch()
   const { result, error, repaired } = await verify(it.world, it.east, { repair: true })
   expect([result, error, repaired.length]).toEqual(['equal', null, 4])
   expect(it.servers.map(({ node }) => stringAt(node, 'k'))).toEqual(Array(6).fill('first'))

@@ -42,6 +42,7 @@ test.each(MODES)('names the keys of a replica that differs, and repairs it: %s',
     'key:1 differs,key:2 missing,key:3 differs,more extra,most extra',
   )
   expect(scene.alarms()).toEqual([false, true, false])
+  expect(scene.ask(b, 'GET key:1')).toMatch(/^-MASTERDOWN The data of this replica differs/)
   expect(scene.world.trace.filter(line => line.includes('key:1') && !line.includes('operator'))).toEqual([])
   expect(await scene.verify({ repair: true })).toMatchObject({
     result: 'equal',
@@ -65,6 +66,8 @@ test('a primary that differs is no source of a repair: it hands over first', asy
   const found = await scene.verify()
   expect(states(found)).toBe('differs equal equal')
   expect(a.node.verifier.checks.repair(found.check, found.members[1].runId)).toContain('No majority agrees')
+  scene.watch()
+  expect(scene.ask(a, 'GET key:1')).toMatch(/^-MASTERDOWN The data of this replica differs/)
   expect(await scene.verify({ repair: true })).toMatchObject({
     result: 'equal',
     repaired: [{ address: '10.0.1.1:6379', role: 'replica' }],

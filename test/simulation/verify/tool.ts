@@ -3,7 +3,6 @@
 import { Session } from '../../../cli/core/connect/session.ts'
 import { bareTarget } from '../../../cli/core/connect/target.ts'
 import { attempt } from '../../../cli/core/errors/failure.ts'
-import { sleep } from '../../../cli/core/io/ports.ts'
 import { Verification, type Verified } from '../../../cli/jobs/verify/verification.ts'
 import { ToolProcess } from '../world/tool-ports.ts'
 import type { Witness } from '../world/tool-stream.ts'
@@ -14,7 +13,7 @@ interface Options {
   witness?: Witness
 }
 
-/** Lets time pass until the servers of one deployment or shard are verified. A handover is a FAILOVER. */
+/** Lets time pass until the servers of one deployment or shard are verified. */
 export async function verify(
   world: World,
   servers: readonly { host: string }[],
@@ -30,11 +29,7 @@ export async function verify(
   }
   const leads = ({ info }) => Number(info?.role === 'primary')
   const look = async () => (await Promise.all(servers.map(ask))).sort((a, b) => leads(b) - leads(a))
-  const handOver = async (to: string) => {
-    await on((await look())[0].address, session => session.ask('FAILOVER', 'TO', ...to.split(':')))
-    await sleep(1000)
-  }
   return new ToolProcess(world, options).finish(() =>
-    new Verification({ name: 'virtual', target, look, handOver }, 120_000).run(options.repair === true),
+    new Verification({ name: 'virtual', target, look }, 120_000).run(options.repair === true),
   )
 }
