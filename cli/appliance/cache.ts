@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { Setup } from '../../server/config/setup.ts'
 import { existsChecked } from '../../shared/io/disk/checked-files.ts'
 import { writeFileNow } from '../../shared/io/disk/small-files.ts'
 import { Mistake } from '../core/errors/mistake.ts'
@@ -14,7 +15,6 @@ import { PRIVATE, replace } from '../core/local/edit-config.ts'
 import { keptPartner } from '../core/local/identity.ts'
 import { BACKUPS, type Layout, type Node, type Program } from '../core/local/layout.ts'
 import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 import type { StandbyFlags } from './standby.ts'
 
 const FOLDER = 'cache'

@@ -1,12 +1,13 @@
 /* Which of the directives of `holdfast up` are changes, whether they may be made, and how to revert them. */
 import { resolve } from 'node:path'
+import type { Contents } from '../../server/config/losses.ts'
+import type { Setup } from '../../server/config/setup.ts'
 import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import { type Access, accessOf, type Line, topicOf } from '../core/local/access.ts'
 import { keptServers } from '../core/local/directory.ts'
 import type { Layout } from '../core/local/layout.ts'
 import { commandLine, revertNote } from '../core/output/hints.ts'
 import {
-  type Contents,
   firstHazards,
   hazardsOf,
   refuseHazards,
@@ -14,7 +15,6 @@ import {
   type Situation,
   withoutData,
 } from '../jobs/settings/hazards.ts'
-import type { Setup } from '../jobs/settings/setup.ts'
 import { passwordRules, userHazards, userRevert } from '../jobs/settings/user-change.ts'
 import { isSecret, setFlag } from '../jobs/settings/values.ts'
 import { type DirectiveFlags, isBackupPath, topicsSet } from './directives.ts'

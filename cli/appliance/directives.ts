@@ -1,10 +1,12 @@
 /* `holdfast up --set` and `--maxmemory`: directives for all servers, which stay in their files. */
 
 import { existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import { join, resolve } from 'node:path'
 import { FREE_SHARE } from '../../server/backup/reach.ts'
 import { StoreError } from '../../server/backup/store.ts'
 import { AUTO } from '../../server/config/directives/backup.ts'
+import { Setup } from '../../server/config/setup.ts'
 import { directiveName, SHARED_DIRECTIVES } from '../../server/config/shared-directives.ts'
 import { readKeys } from '../../server/io/backup/secret-files.ts'
 import { NODE_USER } from '../../shared/acl/node-user.ts'
@@ -19,8 +21,8 @@ import { Mistake } from '../core/errors/mistake.ts'
 import { Access, type Line, sharedKeyOf, topicOf } from '../core/local/access.ts'
 import { markEdited, PRIVATE, writeLines } from '../core/local/edit-config.ts'
 import { BACKUPS, type Layout, type Node } from '../core/local/layout.ts'
+import { maxmemoryFor } from '../core/local/memory-share.ts'
 import { needsNoSaves } from '../jobs/settings/save-points.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 import { plainArguments } from '../jobs/settings/values.ts'
 import { OF_PASSWORDS } from './passwords.ts'
 import { isOfLog, isProxyWish } from './proxy-wishes.ts'
@@ -130,7 +132,7 @@ export function topicsSet({ dataDirectory }: Layout): string[] {
 }
 
 /**
- * Only a new appliance gets `shared-config` by itself, and a history if it keeps its data in files.
+ * Only a new appliance gets `shared-config` and a `maxmemory` by itself, and a history if it keeps its data in files.
  * @param fresh the nodes whose files have just been written
  */
 export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: readonly Line[]): void {
@@ -146,6 +148,11 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
   const isWatchedAsNode = nodes.some(node => new Access(node).value('sentinel auth-user') === NODE_USER)
   if (sibling === undefined && (fresh.length === nodes.length || isWatchedAsNode))
     for (const node of servers) writeLines(node, [['shared-config', 'yes']])
+  if (fresh.length === nodes.length && new Access(servers[0]!).value('maxmemory') === '') {
+    const machineMib = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 20
+    for (const node of servers)
+      writeLines(node, [['maxmemory', `${maxmemoryFor(machineMib, servers.length)}mb`]])
+  }
   const history = join(dataDirectory, BACKUPS)
   const wantsHistory = sibling === undefined && (fresh.length === nodes.length || existsSync(history))
   const keepsFiles = new Setup().with([...new Access(servers[0]!).lines, ...lines]).keepsFiles

@@ -1,10 +1,10 @@
 /* A server that starts with `appendonly yes` prefers any append only file to its snapshot, however old. */
 import { existsSync, readdirSync, renameSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { Setup } from '../../server/config/setup.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import type { Access, Line } from '../core/local/access.ts'
 import { print } from '../core/output/output.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 
 /** Before the lines are written. If they switch the file on, it then begins with the later snapshot. */
 export function setStaleLogAside({ node, lines: present }: Access, lines: readonly Line[]): void {

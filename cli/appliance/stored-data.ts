@@ -4,6 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import type { Contents } from '../../server/config/losses.ts'
+import { Setup } from '../../server/config/setup.ts'
 import { AofError } from '../../server/persistence/aof/aof-error.ts'
 import { AofLoader } from '../../server/persistence/aof/aof-loader.ts'
 import { ManifestError, parseManifest, partsOf } from '../../server/persistence/aof/manifest.ts'
@@ -15,8 +17,6 @@ import { sizeArenas } from '../core/files/arena-size.ts'
 import { OpenFile } from '../core/files/rdb-file.ts'
 import type { Access } from '../core/local/access.ts'
 import { scratchEngine } from '../jobs/backups/scratch-server.ts'
-import type { Contents } from '../jobs/settings/hazards.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 
 /** @param setup the directives in force, of which the encodings matter */
 export function storedContents(servers: readonly Access[], setup: Setup): Contents {

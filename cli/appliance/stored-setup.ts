@@ -1,5 +1,6 @@
 /* The directives and users with which a stopped appliance would start: its files, and the shared changes. */
 
+import { Setup } from '../../server/config/setup.ts'
 import { type Entry, keyOf } from '../../server/shared-config/entry.ts'
 import { USUAL } from '../../server/shared-config/own-files.ts'
 import { isPasswordEdit } from '../../server/shared-config/password-edit.ts'
@@ -7,7 +8,6 @@ import type { SavedState } from '../../server/shared-config/state-file.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { parsed, texts } from '../../shared/replication/schema.ts'
 import { type Access, type Line, sharedKeyOf } from '../core/local/access.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 import { userWith } from '../jobs/settings/user-change.ts'
 
 export class StoredSetup {

@@ -1,11 +1,11 @@
 /* `holdfast init`: writes a directory for each host, and says what to do with them. It contacts no host. */
 
+import { Setup } from '../../server/config/setup.ts'
 import { fromUtf8, splitArgs } from '../../shared/config/split-args.ts'
 import { Mistake } from '../core/errors/mistake.ts'
 import { describeCache } from '../core/local/cache.ts'
 import { count } from '../core/output/output.ts'
 import { hazardsOf, refuseHazards } from '../jobs/settings/hazards.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 import { firstMembers } from './cache.ts'
 import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'
@@ -120,5 +120,7 @@ function hazardsOfRestart(former: Setup, now: Setup): string[] {
 
 function describeMemory(isCache: boolean, setup: Setup): string[] {
   if (isCache) return describeCache(setup.shown('maxmemory'), setup.text('maxmemory-policy'))
-  return setup.number('maxmemory') > 0 ? [] : ["The servers' memory has no limit; --maxmemory sets one."]
+  return setup.number('maxmemory') > 0
+    ? []
+    : ["install.sh limits a new server by its host's memory; --maxmemory sets another limit."]
 }

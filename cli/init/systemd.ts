@@ -1,4 +1,5 @@
 /* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
+import { maxmemoryCommand } from '../core/local/memory-share.ts'
 import { unitLinesFor } from './paths.ts'
 import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
 
@@ -110,6 +111,8 @@ done
 id ${USER} >/dev/null 2>&1 ||
   useradd --system --user-group --home-dir /nonexistent --no-create-home --shell /bin/false ${USER}
 ${tls ? INSTALL_TLS : ''}own -d -m 0750 $etc
+# A server without a limit gets its share of this host's memory.
+maxmemory=$(${maxmemoryCommand(own.filter(({ kind }) => kind === 'server').length || 1)})
 set -- $units
 for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   unit=$1
@@ -117,7 +120,10 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   [ -e "$system/$unit" ] || put_unit
   if [ ! -e "$etc/$file" ] || [ "$mode" = --replace ]; then
     [ ! -e "$etc/$file" ] || systemctl stop "$unit"
-    own -m 0600 "$file" $etc/
+    (umask 077 && cp "$file" next)
+    case $file in redis*) grep -aqE '^(maxmemory|include) ' next || echo "maxmemory \${maxmemory}mb" >>next ;; esac
+    own -m 0600 next "$etc/$file"
+    rm next
   elif [ ! -e "$file.set" ] || cmp -s "$file.set" "$etc/$file.set"; then
     echo "$etc/$file stays as it is: it has the present roles and secrets."
   elif [ "$mode" = --update ]; then

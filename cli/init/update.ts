@@ -2,10 +2,11 @@
  * How a later run's settings reach hosts that run. No client may name a path or a webhook, and a unit decides
  * where its server may write, so what only a start applies goes through `install.sh --update`, as root.
  */
+
+import { Setup } from '../../server/config/setup.ts'
 import { utf8 } from '../../shared/config/split-args.ts'
 import { isOfShardProxy } from '../core/local/shard-proxy.ts'
 import { programWords, shellWord } from '../core/output/hints.ts'
-import { Setup } from '../jobs/settings/setup.ts'
 import { isSecret } from '../jobs/settings/values.ts'
 import { CA_FILE } from './certificates.ts'
 import { deliveryOf, targetOf } from './next-steps.ts'

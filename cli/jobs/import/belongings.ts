@@ -5,6 +5,7 @@
  */
 
 import { defaultSettings } from '../../../server/backup/own-config.ts'
+import { Setup } from '../../../server/config/setup.ts'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { keyOfLine, requestToSet, rolesIn } from '../../../shared/acl/roles.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
@@ -15,7 +16,6 @@ import { errorIn, listIn } from '../../core/connect/values.ts'
 import { sentence } from '../../core/errors/failure.ts'
 import { count } from '../../core/output/output.ts'
 import { hazardsOf } from '../settings/hazards.ts'
-import { Setup } from '../settings/setup.ts'
 import type { Route } from './route.ts'
 import { brief, type Side } from './side.ts'
 

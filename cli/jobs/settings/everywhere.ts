@@ -1,4 +1,5 @@
 /** Makes a change on all servers: through one if they share it, else on each of both sites, with its file. */
+import { NEEDS_FORCE } from '../../../server/config/losses.ts'
 import { parsePairs } from '../../../shared/health/fields.ts'
 import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 import type { Questioner } from '../../core/connect/questioner.ts'
@@ -105,7 +106,9 @@ export function changeEverywhere(target: Target, flags: JobFlags, order: Order):
       const request = servers.includes(member) ? order.request : partFor(member, shares)
       if (request === undefined) return []
       const change = () =>
-        isShared ? changeShared(sessions[0]!, order) : changeOne(op, member, request, at === 0)
+        isShared
+          ? changeShared(sessions[0]!, order)
+          : changeOne(op, member, request, at === 0, order.isForced)
       const then = isShared ? 'tells the others' : 'saves it'
       const what = `Change ${subjectOf(request)} on ${member.where}, which ${then}.`
       return [{ what, take: async () => gaps.push(...(await change())) }]
@@ -135,14 +138,27 @@ async function protectNodeLogin(sessions: readonly Questioner[], { locksOut }: O
   throw new Mistake(`The servers log in to each other as ${locksOut}, and might be locked out; ${way}.`)
 }
 
+/** Only a server that asks for the consent knows how it is given. */
+function send(
+  server: { ask(...words: string[]): Promise<unknown> },
+  request: readonly string[],
+  isForced = false,
+): Promise<unknown> {
+  return server.ask(...request).catch((error: Error) => {
+    if (!error.message.includes(NEEDS_FORCE)) throw error
+    if (!isForced) throw new Refused(error.message.replace(NEEDS_FORCE, 'Add --force if you mean it'))
+    return server.ask(...request, 'force', 'yes')
+  })
+}
+
 /** Returns what is left undone. A setting may be why there is no quorum, so there is a way without one. */
 async function changeShared(session: Questioner, { request, isForced }: Order): Promise<string[]> {
-  const reply = await attempt(session.ask(...request))
+  const reply = await attempt(send(session, request, isForced))
   if (!(reply instanceof Mistake)) return []
   if (!reply.message.includes(': NOREPLICAS')) throw reply
   if (!isForced) throw new Refused(`${reply.message} With --force it takes effect without a quorum.`)
   await session.ask('CLIENT', 'QUORUM', 'OFF')
-  await session.ask(...request)
+  await send(session, request, isForced)
   return ['No quorum has confirmed the change; repeat it when there is one.']
 }
 
@@ -152,8 +168,10 @@ async function changeOne(
   member: Member,
   request: readonly string[],
   isFirst: boolean,
+  isForced?: boolean,
 ): Promise<string[]> {
-  const changed = failureOf(member) ?? (await attempt(op.ask(member, ...request)))
+  const asker = { ask: (...words: string[]) => op.ask(member, ...words) }
+  const changed = failureOf(member) ?? (await attempt(send(asker, request, isForced)))
   if (changed instanceof Mistake && isFirst) throw changed
   if (changed instanceof Mistake) return [`${changed.message} It lacks the change until you repeat this.`]
   if (member.kind === 'sentinel') return []

@@ -1,41 +1,33 @@
 /**
  * The changes of directives that destroy data or lock somebody out, which the tools make only with --force.
- * The servers take them all, as Redis does, except a size beyond HOLDFAST_MEMORY_LIMIT.
+ * A server of a deployment also refuses the first kind itself (server/config/losses.ts).
  */
 
-import { AUTO } from '../../../server/config/directives/backup.ts'
+import {
+  type Change as ChangeIn,
+  type Data,
+  fallsBelow,
+  type Hazard,
+  harmsOf,
+  LOSSES,
+} from '../../../server/config/losses.ts'
 import { misfit } from '../../../server/config/memory-fit.ts'
-import { capacityFor } from '../../../server/memory/granule.ts'
+import { Setup } from '../../../server/config/setup.ts'
 import type { MemoryLimit } from '../../../shared/ports/process.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { CACHE_LINES } from '../../core/local/cache.ts'
-import { count, size, warn } from '../../core/output/output.ts'
-import { Setup } from './setup.ts'
+import { count, warn } from '../../core/output/output.ts'
 
-export interface Contents {
-  /** What the fullest server holds against `maxmemory`; infinite if that is unknown. */
-  readonly bytes: number
-  /** Up to the last one with a key. */
-  readonly databases: number
-}
-
-export interface Situation {
-  readonly state: 'new' | 'stopped' | 'running'
+export interface Situation extends Data {
   /** Of the primary with the fewest. */
   readonly replicas: number
   /** Of the server with the most. */
   readonly connections: number
   /** Of the server with the least memory, if any knows its own. */
   readonly memoryLimit?: MemoryLimit | undefined
-  /** May take as long as a start. */
-  contents(): Contents
 }
 
-interface Change extends Situation {
-  readonly name: string
-  readonly before: Setup
-  readonly after: Setup
-}
+type Change = ChangeIn<Situation>
 
 const MIB = 2 ** 20
 /** For replicas, sentinels, the bus and an administrator. */
@@ -43,9 +35,8 @@ const NODE_CONNECTIONS = 16
 /** Without one of these a deployment does not start, or does not fail over. */
 const OF_NODES = /^(auth|ping|info|psync|replconf|slaveof|multi|exec|publish|subscribe|cluster|quorum)$/i
 
-/** The directives, and what their new value would do; false if no harm. */
-const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false][] = [
-  [/^maxmemory(-policy)?$/, overLimit],
+const HAZARDS: readonly Hazard<Situation>[] = [
+  ...LOSSES,
   [
     /^maxmemory(-policy)?$/,
     c => isCache(c) && ['0', 'noeviction'].includes(c.after.text(c.name)) && 'keep this cache from evicting',
@@ -57,9 +48,7 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
       !['', 'no'].includes(c.after.text(c.name)) &&
       'not make a store of this cache, which still gives up its data after a loss',
   ],
-  [/^maxmemory$/, beyondCapacity],
   [/./, beyondMemory],
-  [/^repl-backlog-size$/, largeBacklog],
   [
     /^maxmemory(-clients)?$/,
     c => fallsBelow(c, MIB, clientsLimit) && 'close the connections of ordinary clients',
@@ -92,39 +81,6 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
   ],
   [/^replica-priority$/, c => c.after.number(c.name) === 0 && 'leave no replica that may be promoted'],
   [
-    /^ts-retention-policy$/,
-    c => fallsBelow(c, 60_000) && 'drop samples within a minute: it counts milliseconds',
-  ],
-  [/^appendonly$/, c => c.state !== 'new' && !hasLog(c.after) && lossWithoutLog(c)],
-  [
-    /^save$/,
-    c =>
-      c.state !== 'new' && !hasLog(c.after) && c.after.text('save') === '' && 'keep no further write on disk',
-  ],
-  [
-    /^shutdown-on-sig(int|term)$/,
-    c => !hasLog(c.after) && c.after.text(c.name).includes('nosave') && 'lose the latest writes at each stop',
-  ],
-  [
-    /^(dir|dbfilename|append(file|dir)name)$/,
-    c =>
-      (c.name === 'dir' || hasLog(c.after) === c.name.startsWith('append')) &&
-      c.contents().databases > 0 &&
-      'leave the files of the data behind',
-  ],
-  [
-    /^databases$/,
-    c =>
-      fallsBelow(c, Number.POSITIVE_INFINITY) &&
-      c.contents().databases > c.after.number(c.name) &&
-      `leave no place for the keys of database ${c.contents().databases - 1}`,
-  ],
-  [/^backup-(retention|max-size)$/, shorterHistory],
-  [
-    /^backup-key-file$/,
-    c => c.before.text(c.name) !== '' && 'make the backups unreadable unless it has their key',
-  ],
-  [
     /^(shared-config(-state-file)?|aclfile)$/,
     c =>
       c.state === 'stopped' &&
@@ -147,55 +103,8 @@ const HAZARDS: readonly [names: RegExp, harm: (change: Change) => string | false
   ],
 ]
 
-/** A step towards a sound value is no hazard, even if it does not get there. */
-function fallsBelow(
-  { name, before, after }: Change,
-  least: number,
-  of = (setup: Setup) => setup.limit(name),
-): boolean {
-  return of(after) < Math.min(least, of(before))
-}
-
-function overLimit({ name, before, after, contents }: Change): string | false {
-  const limit = after.limit('maxmemory')
-  const reach = (setup: Setup) =>
-    ['volatile', 'allkeys'].findIndex(keys => setup.text('maxmemory-policy').startsWith(keys))
-  const isLower = limit < before.limit('maxmemory')
-  const isCause = name === 'maxmemory' ? isLower : !isLower && reach(after) > reach(before)
-  if (!isCause || !Number.isFinite(limit)) return false
-  const effect = `${reach(after) < 0 ? 'refuse writes' : 'evict keys'}: the limit is ${size(limit)}`
-  if (limit < MIB) return `${effect}, which leaves no room for data`
-  const { bytes } = contents()
-  return (
-    bytes > limit &&
-    `${effect}, and a server ${Number.isFinite(bytes) ? `uses ${size(bytes)}` : 'may use more'}`
-  )
-}
-
-/** `overLimit` covers any other limit that the data exceeds. */
-function beyondCapacity({ before, after, contents }: Change): string | false {
-  const room = capacityFor(0)
-  return (
-    after.number('maxmemory') === 0 &&
-    before.number('maxmemory') > room &&
-    contents().bytes > room &&
-    `keep the servers from starting, because without a limit they have room for ${size(room)}`
-  )
-}
-
 function beyondMemory({ name, before, after, memoryLimit }: Change): string | false {
   return (memoryLimit && misfit(name, before.text(name), after.text(name), memoryLimit)) ?? false
-}
-
-/** A cache is always full, so a modest step is no hazard. */
-function largeBacklog({ name, before, after, contents }: Change): string | false {
-  const limit = after.limit('maxmemory')
-  const growth = after.number(name) - before.number(name)
-  return (
-    growth > limit / 10 &&
-    contents().bytes + growth > limit &&
-    `take the room of keys: it counts against the ${size(limit)} of maxmemory`
-  )
 }
 
 function isCache({ after }: Change): boolean {
@@ -223,29 +132,6 @@ function demandedReplicas(setup: Setup): number {
   return setup.number('min-replicas-max-lag') === 0 ? 0 : setup.number('min-replicas-to-write')
 }
 
-function hasLog(setup: Setup): boolean {
-  return setup.text('appendonly') === 'yes'
-}
-
-/** Stopped servers have a snapshot only if they had save points when they stopped. */
-function lossWithoutLog({ before, after, state }: Change): string {
-  const saves = (state === 'stopped' ? before : after).text('save') !== ''
-  const all = ', and without save points that may be all: first set save, for example to "3600 1"'
-  return `lose the writes that no snapshot has${saves ? '' : all}`
-}
-
-/** The store is not asked what it has: any lower bound may delete something. */
-function shorterHistory(change: Change): string | false {
-  const { name, before, after, state } = change
-  // The disk is not asked either, so a size that goes by it counts as the one that it has replaced.
-  const bound = (setup: Setup) =>
-    setup.text(name) === AUTO ? setup.number(name) || 1024 * MIB : setup.limit(name)
-  if (state !== 'new' && before.text('backup-to') !== '')
-    return fallsBelow(change, Number.POSITIVE_INFINITY, bound) && 'delete the backups beyond it for good'
-  if (name === 'backup-max-size') return fallsBelow(change, MIB) && 'leave no room for a history'
-  return /^\d{1,3}$/.test(after.text(name)) && 'keep hardly any history: without a unit it counts seconds'
-}
-
 function lostAddress({ before, after, state }: Change): string | false {
   const addresses = (setup: Setup) =>
     setup
@@ -257,13 +143,8 @@ function lostAddress({ before, after, state }: Change): string | false {
   return state !== 'new' && lost !== undefined && `lock out whoever connects to ${lost}`
 }
 
-/** Each is a sentence without its full stop. */
 export function hazardsOf(before: Setup, after: Setup, situation: Situation): string[] {
-  return after.differences(before).flatMap(name =>
-    HAZARDS.filter(([names]) => names.test(name))
-      .flatMap(([, harm]) => harm({ ...situation, name, before, after }) || [])
-      .map(harm => `${name} ${after.shown(name) || "''"} would ${harm}`),
-  )
+  return harmsOf(HAZARDS, before, after, situation)
 }
 
 export function renamingHazards(lines: readonly (readonly string[])[]): string[] {

@@ -1,5 +1,6 @@
 /** What a change would do to a running deployment, and the commands that revert it. */
 import { MISFIT } from '../../../server/config/memory-fit.ts'
+import { Setup } from '../../../server/config/setup.ts'
 import { directiveName, isShared } from '../../../server/config/shared-directives.ts'
 import { capacityAdvice } from '../../../server/memory/granule.ts'
 import { fromUtf8, utf8 } from '../../../shared/config/split-args.ts'
@@ -15,7 +16,6 @@ import { helmSet } from '../../core/pod/chart-ways.ts'
 import { directiveOf, type Preview } from './everywhere.ts'
 import { hazardsOf, type Situation } from './hazards.ts'
 import { directivesLike, readUsers } from './holdings.ts'
-import { Setup } from './setup.ts'
 import { userHazards, userRevert, userWith } from './user-change.ts'
 import { isSecret, setFlag } from './values.ts'
 

@@ -1,5 +1,5 @@
 /** A new deployment has an append only file, beside which save points would write all data a second time. */
-import { Setup } from './setup.ts'
+import { Setup } from '../../../server/config/setup.ts'
 
 /** Whether a new server gets `save ""`: not if these lines choose save points, or rely on the default. */
 export function needsNoSaves(lines: readonly (readonly string[])[]): boolean {

@@ -1,8 +1,6 @@
 /** The values of directives: from what people type to what a server reads, and back. */
-import { directiveName } from '../../../server/config/shared-directives.ts'
-import { directives } from '../../../server/config/table.ts'
+import { directiveNamed, shownValue } from '../../../server/config/setup.ts'
 import { type Directive, Refusal } from '../../../shared/config/directive.ts'
-import { formatMemory, parseMemory } from '../../../shared/config/numbers.ts'
 import { quoteIfNeeded } from '../../../shared/config/split-args.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { DURATION_FORMS, readDuration, readSize, SIZE_FORMS } from '../../core/flags/quantities.ts'
@@ -28,11 +26,6 @@ const UNITS: readonly [names: RegExp, ...units: Unit[]][] = [
 
 /** Directives that mean the same for sentinels and proxies as for servers. */
 export const OF_ALL_KINDS: RegExp = /^(loglevel|log-format|tls-(protocols|.*cipher.*|auto-reload-interval))$/
-
-export function directiveNamed(typed: string): Directive | undefined {
-  const name = directiveName(typed)
-  return directives.find(each => each.name === name)
-}
 
 export function isSecret(typed: string): boolean {
   return directiveNamed(typed)?.sensitive ?? /pass|auth|secret|token|^user\b/i.test(typed)
@@ -92,10 +85,4 @@ export function setFlag(name: string, value: string): string[] {
   if (value === '') return ['--set', `${name}=`]
   if (isSecret(name)) return ['--set', `${name}=<the secret>`]
   return ['--set', `${name}=${directiveNamed(name)?.kind.many ? value : quoteIfNeeded(value)}`]
-}
-
-/** A value of CONFIG GET, with a unit if it is a size. */
-export function shownValue(name: string, value: string): string {
-  const bytes = directiveNamed(name)?.kind.word.endsWith('memory') ? parseMemory(value) : null
-  return bytes === null ? value : formatMemory(bytes)
 }

@@ -162,7 +162,7 @@ export const RUN_FAULTS = {
   },
   'config change'({ shards, dice }) {
     const [server, change] = [dice.pick(shards.servers), dice.pick(LIVE_CHANGES)]
-    shards.command([server, `CONFIG SET ${change}`])
+    shards.command([server, `CONFIG SET ${change} force yes`])
     return `${change} at ${server.host}`
   },
   'full sync'({ shards, dice }) {

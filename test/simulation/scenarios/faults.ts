@@ -162,7 +162,7 @@ export const FAULTS = {
   'config change': planned((appliance, dice) => {
     const server = aServer(appliance, dice)
     const change = dice.pick(LIVE_CHANGES)
-    appliance.command(server, `CONFIG SET ${change}`)
+    appliance.command(server, `CONFIG SET ${change} force yes`)
     return `${change} at ${server.host}`
   }),
   'full sync': planned((appliance, dice) => {

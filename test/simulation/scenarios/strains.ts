@@ -98,7 +98,7 @@ function limit(subject: Subject, dice: SeededRandom, ms: number, policy: string)
   const some = servers.filter(({ isReady }) => isReady && dice.chance(0.5))
   for (const server of some) {
     const bytes = dice.chance(0.5) ? 1 : server.node.server.countedMemory() + dice.below(50_000)
-    subject.command(server, `CONFIG SET maxmemory-policy ${policy} maxmemory ${bytes}`)
+    subject.command(server, `CONFIG SET maxmemory-policy ${policy} maxmemory ${bytes} force yes`)
   }
   // A request may come late, and a rewritten configuration brings the limit back after a restart.
   const lift = (): void => {

@@ -11,7 +11,7 @@ import { writeFirstConfigs } from '../../../cli/core/local/directory.ts'
 import { writeLines } from '../../../cli/core/local/edit-config.ts'
 import { layout } from '../../../cli/core/local/layout.ts'
 import { USUAL } from '../../../cli/core/local/wording.ts'
-import { Setup } from '../../../cli/jobs/settings/setup.ts'
+import { Setup } from '../../../server/config/setup.ts'
 
 function appliance(shards = 0) {
   const plan = layout({ ...USUAL, shards }, mkdtempSync(join(tmpdir(), 'holdfast-changes-')))

@@ -1,8 +1,8 @@
 /* The changes that the tools make only with --force, and the rules that revert a change of a user. */
 import { expect, test } from 'vitest'
 import { firstHazards, hazardsOf, type Situation } from '../../../cli/jobs/settings/hazards.ts'
-import { Setup } from '../../../cli/jobs/settings/setup.ts'
 import { userHazards, userRevert, userWith } from '../../../cli/jobs/settings/user-change.ts'
+import { Setup } from '../../../server/config/setup.ts'
 
 const linesOf = (text: string) => text.split('; ').map(line => line.split(' '))
 const RUNNING: Situation = {

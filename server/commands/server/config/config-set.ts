@@ -5,10 +5,26 @@ import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import { replyAfter } from '../../../catalog/forwarding.ts'
+import { harmsOf, LOSSES, NEEDS_FORCE } from '../../../config/losses.ts'
 import { refuseMisfit } from '../../../config/memory-fit.ts'
+import { Setup } from '../../../config/setup.ts'
 import { isShared } from '../../../config/shared-directives.ts'
+import type { Server } from '../../../engine/server.ts'
 import { awaitMode, isModeUnconfirmed } from '../../../quorum/directives.ts'
 import type { NodeContext } from '../../../subsystems.ts'
+
+/** The error for a change that would destroy data, or null. */
+function refuseLosses(server: Server, pairs: readonly string[][]): string | null {
+  const { keyspace, loading, store } = server
+  const before = new Setup(new Map(store.get(['*'])))
+  // The store refuses these for their own reason, which no consent overcomes.
+  if (pairs.some(([name]) => before.isFixed(name!))) return null
+  const bytes = loading ? Number.POSITIVE_INFINITY : server.countedMemory()
+  const databases = 1 + keyspace.databases.findLastIndex(({ table }) => table.count > 0)
+  const data = { state: 'running', contents: () => ({ bytes, databases }) } as const
+  const harms = harmsOf(LOSSES, before, before.with(pairs), data)
+  return harms.length === 0 ? null : `ERR CONFIG SET failed - ${harms.join('; ')}. ${NEEDS_FORCE}`
+}
 
 export const configSet = command<NodeContext>({
   name: 'SET',
@@ -29,8 +45,14 @@ export const configSet = command<NodeContext>({
       return
     }
     const pairs: [string, string][] = []
-    for (let i = 2; i < args.argc; i += 2) pairs.push([args.text(i), args.text(i + 1)])
-    const refusal = refuseMisfit(server.store, pairs, server.parts.world.process().memoryLimit)
+    let isForced = false
+    for (let i = 2; i < args.argc; i += 2) {
+      if (args.is(i, 'FORCE') && args.is(i + 1, 'YES')) isForced = true
+      else pairs.push([args.text(i), args.text(i + 1)])
+    }
+    const refusal =
+      refuseMisfit(server.store, pairs, server.parts.world.process().memoryLimit) ??
+      (isForced || node.deployment.id === '' ? null : refuseLosses(server, pairs))
     if (refusal !== null) return reply.error(refusal)
     const { quorum, replication, sharing } = node
     const mode = lowerCase(pairs.find(([name]) => lowerCase(name) === 'quorum-writes')?.[1] ?? '')

@@ -1,6 +1,19 @@
-/** A server's directives as a tool knows them, so that it can judge a change before it makes it. */
-import { Refusal, setArguments } from '../../../shared/config/directive.ts'
-import { directiveNamed, shownValue } from './values.ts'
+/** A server's directives as texts, so that a change can be judged before it is made. */
+import { type Directive, Refusal, setArguments } from '../../shared/config/directive.ts'
+import { formatMemory, parseMemory } from '../../shared/config/numbers.ts'
+import { directiveName } from './shared-directives.ts'
+import { directives } from './table.ts'
+
+export function directiveNamed(typed: string): Directive | undefined {
+  const name = directiveName(typed)
+  return directives.find(each => each.name === name)
+}
+
+/** A value of CONFIG GET, with a unit if it is a size. */
+export function shownValue(name: string, value: string): string {
+  const bytes = directiveNamed(name)?.kind.word.endsWith('memory') ? parseMemory(value) : null
+  return bytes === null ? value : formatMemory(bytes)
+}
 
 export class Setup {
   private readonly values: ReadonlyMap<string, string | undefined>
