@@ -90,13 +90,13 @@ function addVerify(program: Command): void {
 }
 
 function addFailover(program: Command): void {
-  const summary = 'make a replica the primary, without losing writes where possible'
+  const summary = 'make a replica the primary, without losing writes'
   const command = tool(program, 'failover', summary, '0 there is a new primary, 1 otherwise')
     .argument('[sentinels]', 'the target: one or more sentinels')
     .option('--to <address>', 'the replica to promote')
-    .option('--force', 'promote a replica even if its state would be critical, as with a full disk')
+    .option('--force', 'go on even if writes may be lost, or the replica is in a critical state')
     .option('--ignore-clocks', "promote a replica even if its clock differs from the primary's")
-    .option('--coordinated', 'refuse a failover that could lose writes')
+    .option('--coordinated', 'refuse unless the primary itself hands over')
     .addOption(
       new Option(
         '--accept-loss',

@@ -10,6 +10,7 @@ import { nameOf, Refusal } from './refusal.ts'
 
 /** In an error reply, or in the `Refused` that quotes one. */
 const LACKS_COMMAND = /(^|: )(ERR unknown command|NOPERM)/
+const HAS_NO_FILE = /without a config file/
 
 /** Empty if the server does not tell. */
 export async function directivesOf(op: Operation, server: Contact, ...names: string[]): Promise<Fields> {
@@ -32,8 +33,9 @@ export async function askAndSave(
   ...words: (string | number)[]
 ): Promise<void> {
   await op.ask(server, ...words)
-  // It may have no file.
-  await attempt(op.ask(server, 'CONFIG', 'REWRITE'))
+  const saved = await attempt(op.ask(server, 'CONFIG', 'REWRITE'))
+  if (saved instanceof Mistake && !HAS_NO_FILE.test(saved.message))
+    op.warnOnce(`${saved.message} It has taken "${words.join(' ')}", and may forget that at a restart.`)
 }
 
 /**

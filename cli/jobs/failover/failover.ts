@@ -200,13 +200,16 @@ async function begin(
     : `The primary ${whereIn(leader.row!)} is down or cannot hand over`
   if (isNamed) throw new Mistake(`${why}; give that replica the lowest replica-priority, and leave out --to.`)
   if (flags.coordinated) throw new Mistake(`${why}, so nothing was changed.`)
-  const plainError = await request(SKILL.plain)
-  if (plainError !== null) throw refused(plainError)
   // Where the replicas elect the primary, no failover loses what a quorum has confirmed.
   const infos = watch.servers.slice(1).flatMap(({ info }) => info ?? [])
-  if (infos.some(info => info.quorum?.generation && info.quorumMode !== 'optional')) return false
+  const isSafe = infos.some(info => info.quorum?.generation && info.quorumMode !== 'optional')
   const unless = infos.length === 0 ? ', unless quorum writes are on (no replica could be asked)' : ''
-  op.warn(`${why}, so this is a plain one: writes that the old primary accepts meanwhile are lost${unless}.`)
+  const loss = `writes that the old primary accepts meanwhile are lost${unless}`
+  if (!isSafe && !flags.force)
+    throw new Mistake(`${why}, so nothing was changed. With --force it fails over, and ${loss}.`)
+  const plainError = await request(SKILL.plain)
+  if (plainError !== null) throw refused(plainError)
+  if (!isSafe) op.warn(`${why}, so this is a plain one: ${loss}.`)
   return false
 }
 

@@ -135,7 +135,7 @@ function planOf(
   const servers = seen.filter(each => each.kind === 'server' && answers(each))
   for (const server of servers) refuseOtherData(server, primary)
   for (const server of servers) refuseOutdated(server)
-  refuseOtherModes(servers, primary)
+  if (!acceptLoss && !isUnattended) refuseOtherModes(servers, primary)
   const record = {
     id,
     generation: (now.record?.generation ?? 0) + 1,
