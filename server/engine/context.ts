@@ -45,6 +45,8 @@ export class ServerContext<Parts extends object = object> implements CommandCont
   client!: Client
   db!: Database
   now: number
+  /** What has to be added to the system clock; see `TurnTime.agreedLeadMs`. */
+  correctionUs = 0
   readonly server: Server
   readonly reply: ReplyWriter
   readonly clients: Clients
@@ -108,9 +110,11 @@ export class ServerContext<Parts extends object = object> implements CommandCont
   /** Wall-clock microseconds. Inside EXEC and scripts time stands still, as in Redis since 7.2. */
   wallUs(): number {
     const { clock } = this.server.parts
-    if (!this.inTransaction) return clock.wallUs()
+    if (!this.inTransaction) return clock.wallUs() + this.correctionUs
     if (this.outerWallUs < 0) {
-      this.outerWallUs = Math.floor(clock.wallUs() - (clock.monotonicUs() - this.outerSince))
+      this.outerWallUs = Math.floor(
+        clock.wallUs() + this.correctionUs - (clock.monotonicUs() - this.outerSince),
+      )
     }
     return this.outerWallUs
   }

@@ -2,7 +2,7 @@
 import { counter, field, gauge, type InfoField, information, rows } from '../../shared/info/field.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { confirmsWrites, publishedName, type QuorumStatus } from '../quorum/status.ts'
-import { governs, majority, needsSync, spansZones, type SyncSet } from '../quorum/sync-set.ts'
+import { governs, majority, needsSync, type SyncSet, spansZones } from '../quorum/sync-set.ts'
 import { troubleOf } from '../quorum/trouble.ts'
 import type { Subject } from './subject.ts'
 

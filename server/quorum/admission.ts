@@ -18,8 +18,6 @@ import type { Replication } from '../replication/replication.ts'
 const CHANGES = flagBit.write | flagBit.may_replicate
 const DATA = READS | CHANGES
 const OF_REPLICATION = clientState.master | clientState.replica
-/** These show data too. Like most commands that are not about keys, they have the flag `noscript`. */
-const OF_LIBRARIES = ['function|list', 'function|dump']
 /** Their effect is in the record of the shard. */
 const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
 
@@ -185,7 +183,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     }
     if (client.has(OF_REPLICATION)) return null
     if ((flags & (flagBit.admin | flagBit.readonly)) !== 0 && !entry.keys.any) this.mayStall()
-    if ((flags & DATA) === 0 && !showsData(client, entry)) return null
+    // A transaction that is aborted shows that a watched key has changed.
+    if ((flags & DATA) === 0 && (entry.name !== 'exec' || client.watched === null)) return null
     if ((flags & READS) !== 0) this.commit.unreadMs = 0
     const waits = this.applies(client)
     if (!waits && (flags & CHANGES) === 0) return null
@@ -229,7 +228,6 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     if (this.server.replicationLog.openAt < 0) changes.stamp(this.server.replicationLog.end)
     if (entry.name !== 'exec' || client.queue === null)
       return changes.latest <= offset ? changes.latest : changes.shownBy(entry, args)
-    // A transaction that is aborted shows that a watched key has changed.
     let shown = client.has(clientState.dirtyCas) ? changes.latest : 0
     for (const queued of requestsOfExec(client.queue, args)) {
       if (isLoggedForSure(queued.entry.flags)) return EVERYTHING
@@ -252,9 +250,4 @@ function isLoggedForSure(flags: number): boolean {
   return (
     (flags & flagBit.write) !== 0 || (flags & (CHANGES | flagBit.no_mandatory_keys)) === flagBit.may_replicate
   )
-}
-
-/** For a request whose flags do not say so. */
-function showsData(client: Client, { name }: CommandEntry): boolean {
-  return name === 'exec' ? client.watched !== null : OF_LIBRARIES.includes(name)
 }

@@ -9,11 +9,11 @@ import { messageMax, type Request, requestText } from './messages.ts'
 const REQUESTS_MAX = 65_536
 
 class MemberLink extends PeerLink {
-  deploymentId!: () => string
+  textOf!: (message: Request) => string
 
   /** `answered` gets the JSON of the answer, or null if there will be none. */
   ask(message: Request, answered: (text: string | null) => void): void {
-    this.send(['REPLCONF', 'QUORUM', requestText(message, this.deploymentId())], reply =>
+    this.send(['REPLCONF', 'QUORUM', this.textOf(message)], reply =>
       answered(typeof reply === 'string' ? reply : null),
     )
   }
@@ -27,7 +27,8 @@ export class MemberLinks extends LinkPool<MemberLink> {
       const link = new MemberLink(address, wiring, limits)
       link.onLost = () => handle({ type: 'linkLost', address })
       link.onUnused = () => handle({ type: 'linkUnused', address })
-      link.deploymentId = () => wiring.server.store.text('deployment-id')
+      const { keyspace, store } = wiring.server
+      link.textOf = message => requestText(message, store.text('deployment-id'), keyspace.state.now)
       return link
     })
   }

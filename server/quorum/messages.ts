@@ -32,6 +32,8 @@ const envelope = record({
   from: member,
   /** The sender's `deployment-id`, if it has one. */
   deployment: optional(assumed<string>()),
+  /** The time by which the sender expires keys; see member-clocks.ts. */
+  timeMs: optional(count),
 })
 
 /**
@@ -101,6 +103,8 @@ const receipt = record({
   /** It has `appendonly no`. */
   lacksFile: optional(assumed<true>()),
   zone: optional(word),
+  /** Its system clock. */
+  clockMs: optional(count),
 })
 export interface Receipt extends Infer<typeof receipt> {}
 
@@ -172,8 +176,9 @@ const KINDS = new Map(Object.entries(ON_THE_WIRE).map(([kind, name]) => [name, k
 const named = record({ kind: anyString })
 
 /** @param deployment the sender's `deployment-id`, or '' */
-export function requestText(message: Request, deployment: string): string {
-  return JSON.stringify({ ...message, kind: ON_THE_WIRE[message.kind], deployment: deployment || undefined })
+export function requestText(message: Request, deployment: string, timeMs?: number): string {
+  const kind = ON_THE_WIRE[message.kind]
+  return JSON.stringify({ ...message, kind, deployment: deployment || undefined, timeMs })
 }
 
 export function readRequest(text: string): Request | null {

@@ -27,6 +27,7 @@ interface Shell {
   readonly world: { outsideScript(work: () => void): void }
   after(ms: number, work: () => void): void
   handle(event: Event): void
+  hearClock(answer: Receipt, sentAt: number): void
   keepTicking(): void
   recovered(lostSince: number): void
   refresh(state: QuorumState, set: SyncSet | null): void
@@ -55,7 +56,10 @@ export class Performer {
       case 'ask':
         return this.ask(action)
       case 'answer':
-        this.askers.get(action.connection)?.(action.answer)
+        this.askers.get(action.connection)?.({
+          ...action.answer,
+          clockMs: this.shell.server.parts.clock.wallMs(),
+        })
         return void this.askers.delete(action.connection)
       case 'save':
         return this.save(action.state)
@@ -125,14 +129,13 @@ export class Performer {
     const connection = this.shell.links.to(link.address)
     connection.ask(request, text => {
       const { failure } = connection
-      if (purpose === 'lease')
-        return this.shell.handle({
-          type: 'receipt',
-          ask,
-          failure,
-          receipt: text === null ? null : readReceipt(text),
-        })
+      if (purpose === 'lease') {
+        const receipt = text === null ? null : readReceipt(text)
+        if (receipt !== null) this.shell.hearClock(receipt, ask.sentAt)
+        return this.shell.handle({ type: 'receipt', ask, failure, receipt })
+      }
       const report = text === null ? null : readReport(text)
+      if (report !== null && purpose === 'election') this.shell.hearClock(report, ask.sentAt)
       if (report !== null && report.id !== request.from.id) this.shell.survivors.note(link.address, report)
       this.shell.handle({ type: 'report', ask, failure, report })
     })

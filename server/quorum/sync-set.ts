@@ -92,7 +92,9 @@ export function mostMembers(set: SyncSet, passes: (id: string) => boolean): bool
  */
 export function spansZones(set: SyncSet): boolean {
   const { members } = set
-  return members.every(({ zone }) => zone && members.filter(each => each.zone === zone).length < majority(set))
+  return members.every(
+    ({ zone }) => zone && members.filter(each => each.zone === zone).length < majority(set),
+  )
 }
 
 /** Whether a write counts only where it is synced. */

@@ -63,6 +63,8 @@ export type CommandFlag =
   | 'allow_busy'
   | 'may_replicate'
   | 'touches_arbitrary_keys'
+  /** Our own, and not in COMMAND INFO: its reply shows data, although Redis does not call it `readonly`. */
+  | 'shows_data'
 
 /**
  * Positions of keys: they begin at an index or after a keyword, followed by a range or a counted list; or the

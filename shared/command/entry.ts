@@ -36,10 +36,11 @@ export const flagBit: Record<CommandFlag, number> = {
   allow_busy: 1 << 21,
   may_replicate: 1 << 22,
   touches_arbitrary_keys: 1 << 23,
+  shows_data: 1 << 24,
 }
 
-/** The flags of commands that may read keys. Those that run scripts have `no_mandatory_keys`. */
-export const READS: number = flagBit.readonly | flagBit.no_mandatory_keys
+/** The flags of commands that may read data. Those that run scripts have `no_mandatory_keys`. */
+export const READS: number = flagBit.readonly | flagBit.no_mandatory_keys | flagBit.shows_data
 
 /** Every command has this bit, so that a test against all bits also matches one without flags (WAIT). */
 const COMMAND_BIT = 1 << 29

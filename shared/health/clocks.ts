@@ -7,7 +7,7 @@
 import type { Fields } from './fields.ts'
 import { roughly } from './words.ts'
 
-const TOLERATED_MS = 2000
+export const TOLERATED_MS = 2000
 
 /** Bounds on how far a server's wall clock is ahead of the observer's monotonic one, ms; NaN if unknown. */
 export type ClockOffset = readonly [least: number, most: number]

@@ -137,7 +137,7 @@ export function summarizeSyncSet(servers: readonly ServerInfo[]): SyncSetSummary
     needed,
     ...(info.quorum_writes_lost_since && { lostSince: Number(info.quorum_writes_lost_since) }),
     leader: leader?.address ?? null,
-    confirmedIn: leader?.info!.quorum_confirmed_in ?? null,
+    confirmedIn: leader?.info?.quorum_confirmed_in ?? null,
     commitOffset: leader ? numberIn(leader, 'quorum_commit_offset') : null,
     leaseMs: leader ? numberIn(leader, 'quorum_lease_ms') : null,
     waitMs: leader && waits > 0 ? Math.round(numberIn(leader, 'quorum_wait_usec') / waits) / 1000 : null,

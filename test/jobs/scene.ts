@@ -41,7 +41,7 @@ export class Scene {
   password = ''
   /** In an unfinished rotation, the other valid password. */
   formerPassword: string | null = null
-  quorumWrites = 'receipt'
+  quorumWrites = 'durable'
   /** Whether the operator gives `init` that mode too. */
   tellsMode = false
   /** The passwords of users, and the logins that must fail. */

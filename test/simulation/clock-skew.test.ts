@@ -1,5 +1,6 @@
-/* Sentinels promote a replica whose clock agrees with the primary's, so that no key expires early. */
+/* No key expires early because one server's clock is wrong. */
 import { expect, test } from 'vitest'
+import { Trio } from './quorum/trio.ts'
 import { Appliance } from './scenarios/appliance.ts'
 import { VirtualClient } from './world/client.ts'
 
@@ -30,3 +31,33 @@ test.each([
   world.run(500)
   expect(new VirtualClient(world, promoted().host).ask('EXISTS session')).toBe(':1')
 })
+
+test.each([3_600_000, -3_600_000])(
+  'a leader whose clock is %i ms off goes by the time of its members',
+  ms => {
+    const it = new Trio()
+    const [a, b, c] = it.servers
+    const ttl = (server, key) => Math.round(Number(it.ask(server, `TTL ${key}`).slice(1)) / 60)
+    b.skewMs = ms
+    it.demand(a, 'SET session x EX 1800')
+    expect(ttl(b, 'session')).toBe(30)
+    a.kill()
+    it.elect(b)
+    it.demand(b, 'SET other x EX 1800')
+    it.world.run(1000)
+    expect([ttl(b, 'session'), ttl(c, 'other')]).toEqual([30, 30])
+
+    // All start again, and nobody knows the time of the last leader.
+    it.restart(b)
+    it.restart(c)
+    a.boot()
+    it.elect(b)
+    it.world.run(1000)
+    expect(ttl(b, 'session')).toBe(30)
+
+    // The clocks of a majority count, even if they have jumped.
+    for (const server of [a, c]) server.skewMs = 600_000
+    it.world.run(1000)
+    expect(ttl(b, 'session')).toBe(20)
+  },
+)

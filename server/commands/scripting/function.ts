@@ -57,7 +57,7 @@ const list = command<NodeContext>({
   summary: 'Describes the libraries and their functions, optionally with the source.',
   complexity: 'O(N) for N functions.',
   syntax: '[LIBRARYNAME library-name-pattern] [WITHCODE]',
-  flags: ['noscript'],
+  flags: ['noscript', 'shows_data'],
   route: 'any',
   tips: ['nondeterministic_output_order'],
   run: (ctx, args) => ctx.node.lazyCode.functions().listLibraries(ctx, args),
@@ -83,7 +83,7 @@ const dump = command<NodeContext>({
   arity: 2,
   summary: 'Packs all libraries into a payload for FUNCTION RESTORE.',
   complexity: 'O(N) for N bytes of source.',
-  flags: ['noscript'],
+  flags: ['noscript', 'shows_data'],
   route: 'any',
   run({ reply, node }) {
     reply.bulkBytes(node.scripting.functions.dump())

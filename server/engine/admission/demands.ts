@@ -6,7 +6,7 @@
  */
 
 import type { Client, Queued } from '../../../shared/client/client.ts'
-import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { requestsOfExec } from '../exec-requests.ts'
 
@@ -15,8 +15,7 @@ export const LEAVES_KEYS: number = 1 << 28
 
 const LOGS = flagBit.write | flagBit.may_replicate
 /** EXEC has these flags if any queued command has them. */
-const ANY =
-  flagBit.write | flagBit.readonly | flagBit.may_replicate | flagBit.denyoom | flagBit.no_mandatory_keys
+const ANY = LOGS | READS | flagBit.denyoom
 /** EXEC has these flags only if all queued commands have them. */
 const ALL = flagBit.stale | flagBit.loading
 

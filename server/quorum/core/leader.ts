@@ -7,7 +7,14 @@ import { assert } from '../../../shared/bytes/assert.ts'
 import type { ShardRecord } from '../../cluster/core/ownership/shard-schema.ts'
 import { type Address, nameOf } from '../../peers/address.ts'
 import type { Heartbeat, Receipt } from '../messages.ts'
-import { isMember, mostMembers, needsSync, reachedByMajority, type SyncSet, sameAddress } from '../sync-set.ts'
+import {
+  isMember,
+  mostMembers,
+  needsSync,
+  reachedByMajority,
+  type SyncSet,
+  sameAddress,
+} from '../sync-set.ts'
 import type { Context } from './context.ts'
 import type { Durability } from './durability.ts'
 import type { Ask, Confirmation, Link } from './events.ts'
@@ -292,7 +299,9 @@ export class Leader {
   /** In the mode `durable`, a server whose operator has switched its file off confirms from memory. */
   isExcused(id: string): boolean {
     const { ctx } = this
-    return this.set.mode === 'durable' && (id === ctx.state.id ? !ctx.facts.hasFile : this.contact(id).lacksFile)
+    return (
+      this.set.mode === 'durable' && (id === ctx.state.id ? !ctx.facts.hasFile : this.contact(id).lacksFile)
+    )
   }
 
   /** Whether the commit offset cannot advance before another member confirms more. */

@@ -67,7 +67,7 @@ export async function setQuorumWrites(scene: Scene, operator: Operator, mode: st
 }
 
 export function switchQuorumWrites(scene: Scene, operator: Operator): Promise<void> {
-  const modes = ['receipt', 'fsync', ...(scene.standby || scene.variant.shards > 0 ? [] : ['no'])].filter(
+  const modes = ['receipt', 'durable', ...(scene.standby || scene.variant.shards > 0 ? [] : ['no'])].filter(
     mode => mode !== scene.quorumWrites,
   )
   return setQuorumWrites(scene, operator, scene.random.pick(modes))

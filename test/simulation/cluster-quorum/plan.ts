@@ -3,6 +3,7 @@
 import { type ClusterSetup, recordedIn } from '../cluster/shards.ts'
 import type { DiskPlan } from '../disks/plan.ts'
 import type { DocumentPlan } from '../documents/workload.ts'
+import { type Mode, varied } from '../quorum/deployment.ts'
 import type { Fault } from '../scenarios/plan.ts'
 import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
@@ -14,7 +15,7 @@ export interface ShardPlan extends DocumentPlan, DiskPlan {
   readonly seed: number
   readonly setup: ClusterSetup
   /** Kept apart from the other directives, which shrinking may leave out. */
-  readonly shardMode: 'receipt' | 'fsync'
+  readonly shardMode: Mode
   readonly faults: readonly Fault<ShardFaultKind | Strain>[]
 }
 
@@ -58,6 +59,6 @@ export function shardPlanOf(seed: number): ShardPlan {
   for (let atMs = 50; atMs < FAULTS_END_MS; atMs += random.between(0, random.pick([10, 100, 600, 1200]))) {
     faults.push({ atMs, kind: random.pick(kinds), ms: random.pick(DURATIONS_MS), dice: random.below(10_000) })
   }
-  const shardMode = random.pick(['receipt', 'fsync'] as const)
+  const shardMode = varied(random.pick(['receipt', 'fsync'] as const), seed)
   return { seed, setup, shardMode, faults: strained<ShardFaultKind | Strain>(seed, faults, QUORUM_STRAINS) }
 }

@@ -107,7 +107,7 @@ export class ShardRun extends Run<ShardPlan> {
 
   protected damageOf(shard: number): Damage {
     const { losses, plan, shards } = this
-    const syncedSince = () => (plan.shardMode === 'fsync' ? Number.NEGATIVE_INFINITY : null)
+    const syncedSince = () => (plan.shardMode !== 'receipt' ? Number.NEGATIVE_INFINITY : null)
     return new Damage({ servers: () => shards.nodesOf(shard), syncedSince }, shards.world.time, losses)
   }
 
@@ -159,8 +159,7 @@ export class ShardRun extends Run<ShardPlan> {
     await formAndFound(shards)
     await this.until(() => shards.setIllness())
     const keeper = listKeeper(clusterSite(shards, lists), journal.operations, this.losses)
-    // After a MIGRATE that has failed, a key that is deleted may come back.
-    const documents = plan.documents && new Workload(keeper, plan, tag => tag !== lists.at(-1))
+    const documents = plan.documents && new Workload(keeper, plan)
     this.clients = lists.flatMap(list =>
       Object.entries(CLIENTS).map(
         ([name, habits]) => new SlotClient(shards, `${list}${name}`, list, habits, journal),

@@ -51,9 +51,9 @@ function slowDown({ site, syncMs }: Scene): void {
 }
 
 /** Without syncs, a disk is never found to be slow. */
-function isSynced({ node: { quorum, server } }: Machine): boolean {
+function isSynced({ node: { server } }: Machine): boolean {
   const { appendfsync } = server.settings
-  return server.store.bool('appendonly') && (appendfsync !== 'no' || quorum.set?.mode === 'fsync')
+  return server.store.bool('appendonly') && (appendfsync !== 'no' || server.confirmation.quorumSyncs)
 }
 
 /** Whether a majority works without one more member. The set may still count servers that are gone. */

@@ -7,7 +7,12 @@ import type { VirtualDisk } from '../world/disk.ts'
 import type { Machine } from '../world/machine.ts'
 import { SENTINEL_PORT } from '../world/sentinel-machine.ts'
 
-export type Mode = 'receipt' | 'fsync'
+export type Mode = 'receipt' | 'durable' | 'fsync'
+
+/** Without zones, `durable` promises what `fsync` does, so half of the seeds have it instead. */
+export function varied(mode: Mode, seed: number): Mode {
+  return mode === 'fsync' && seed % 4 < 2 ? 'durable' : mode
+}
 
 export interface QuorumSetup {
   /** With `no`, the servers are told nothing of quorum writes, and are held to the promise all the same. */
@@ -16,6 +21,8 @@ export interface QuorumSetup {
   readonly late: boolean
   /** With `late`: the dice of faults that strike as a set is founded. */
   readonly ambush?: number
+  /** Each of the first servers has a zone of its own, so `durable` syncs only while the set has others. */
+  readonly hasZones?: boolean
   readonly leaseMs: number
   readonly timeoutMs: number
   /** `replica-priority` of the first servers. */
@@ -58,6 +65,11 @@ export class Deployment extends Appliance {
       this.equip(server)
     }
     this.introduceSentinels()
+  }
+
+  /** Whether the mode promises that each confirmed write is synced. */
+  get syncs(): boolean {
+    return this.mode === 'fsync' || (this.mode === 'durable' && !this.quorum.hasZones)
   }
 
   /** The operator keeps trying each server until all have the mode. */
@@ -122,13 +134,14 @@ export class Deployment extends Appliance {
 
   private modeDirectives(): string[] {
     if (this.mode === 'no') return []
-    return [...(this.mode === 'fsync' ? ['appendonly yes'] : []), `quorum-writes ${this.mode}`]
+    return [...(this.mode === 'receipt' ? [] : ['appendonly yes']), `quorum-writes ${this.mode}`]
   }
 
   private directivesOf(index: number): string[] {
     const { mode, leaseMs, timeoutMs, priorities } = this.quorum
     const lines = [`replica-priority ${priorities[index] ?? 100}`, ...this.modeDirectives()]
     if (mode !== 'no') lines.push(`quorum-lease ${leaseMs}`, `quorum-timeout ${timeoutMs}`)
+    if (this.quorum.hasZones && index < this.setup.servers) lines.push(`availability-zone z${index}`)
     const named = index < this.setup.servers ? undefined : this.sentinels[0]!.state.masters.get('m')!.primary
     if (named !== undefined) lines.push(`replicaof ${named.host} ${SERVER_PORT}`)
     return lines

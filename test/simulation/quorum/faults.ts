@@ -185,7 +185,9 @@ export const QUORUM_FAULTS = {
   },
   'other mode'(deployment) {
     if (deployment.mode === 'no') return null
-    deployment.switchTo(deployment.mode === 'fsync' ? 'receipt' : 'fsync')
+    deployment.switchTo(
+      ({ receipt: 'fsync', durable: 'receipt', fsync: 'receipt' } as const)[deployment.mode],
+    )
     return deployment.mode
   },
 } satisfies Record<string, Begin>

@@ -6,7 +6,7 @@ import { FAULTS } from '../scenarios/faults.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
 import { QUORUM_STRAINS, type Strain, strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
-import type { QuorumSetup } from './deployment.ts'
+import { type QuorumSetup, varied } from './deployment.ts'
 import { QUORUM_FAULTS, type QuorumFaultKind } from './faults.ts'
 
 export interface QuorumPlan extends DocumentPlan, DiskPlan, ProxyPlan {
@@ -61,8 +61,10 @@ export function quorumPlanOf(seed: number): QuorumPlan {
     directives: [...persistence, ...OPTIONS.filter(() => random.chance(0.25))],
     lastNeverPromoted: false,
   }
+  const hasZones = mode === 'receipt' && seed % 4 === 0 && persistence.includes('appendonly yes')
   const quorum = {
-    mode,
+    mode: hasZones ? 'durable' : varied(mode, seed),
+    hasZones,
     late: random.chance(0.15),
     leaseMs: random.pick([200, 300, 500]),
     timeoutMs: random.pick([200, 600]),

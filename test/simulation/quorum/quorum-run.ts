@@ -79,7 +79,7 @@ export abstract class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends Ap
     this.verdicts = new VerdictChecker(() => bySentinels(deployment), this.history.operations)
     const group = {
       servers: () => deployment.servers,
-      syncedSince: () => (deployment.mode === 'fsync' ? deployment.modeSince : null),
+      syncedSince: () => (deployment.syncs ? deployment.modeSince : null),
     }
     this.damage = new Damage(group, deployment.world.time, this.losses)
     onRecovery(

@@ -1,5 +1,7 @@
 /* What a reply waits for under quorum writes, on real servers in virtual time. */
 import { describe, expect, test } from 'vitest'
+import { allCommands } from '../../../server/commands/all.ts'
+import { CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { VirtualClient } from '../world/client.ts'
 import { Trio } from './trio.ts'
 
@@ -14,6 +16,28 @@ function whileFrozen(it: Trio, client: VirtualClient, lines: string[]): string[]
   it.world.run(600)
   return [early, client.replies.splice(0)]
 }
+
+/** They administer a server or a connection, or give figures of it (docs/guarantees.md). */
+const SHOW_NO_DATA = `
+  acl|cat acl|genpass acl|whoami asking cluster|info cluster|keyslot cluster|links cluster|myid cluster|myshardid
+  cluster|nodes cluster|shards cluster|slot-stats cluster|slots command command|count command|docs command|getkeys
+  command|getkeysandflags command|info command|list function|kill function|stats himport|discard himport|discardall
+  himport|prepare info lastsave memory|doctor memory|malloc-stats memory|purge memory|stats readonly readwrite role
+  script|debug script|exists script|flush script|kill script|load script|show site|record time wait waitaof`
+/** They make their own replies wait. */
+const WAIT_BY_THEMSELVES = 'cluster|countkeysinslot cluster|getkeysinslot'
+
+test('a command waits for what it shows, unless it is listed as one that shows no data', () => {
+  const waits = READS | flagBit.write | flagBit.may_replicate | flagBit.admin
+  const others = allCommands
+    .map(each => new CommandEntry(each, null))
+    .flatMap(entry => [entry, ...(entry.subcommands?.values() ?? [])])
+    .filter(({ flags, name, run }) => run !== null && (flags & waits) === 0 && !name.endsWith('|help'))
+    .filter(({ definition }) => !['connection', 'pubsub', 'transactions'].includes(definition.group))
+  expect(others.map(({ name }) => name).sort(), 'Give it the flag shows_data, or list it').toEqual(
+    `${SHOW_NO_DATA} ${WAIT_BY_THEMSELVES}`.trim().split(/\s+/).sort(),
+  )
+})
 
 describe('what a reply waits for is fixed when its command runs', () => {
   test.each([
@@ -150,6 +174,9 @@ describe('a read waits only for the writes that concern it', () => {
       ['SCAN 0'],
       ['DBSIZE'],
       ['RANDOMKEY'],
+      ['BLESS GET dirty'],
+      ['BLESS SCAN 0 NO-EVICT'],
+      ["EVAL return(redis.call('bless','get','dirty')) 0"],
     ]
     expect(answered('DEL dirty', reads)).not.toContain(true)
   })

@@ -1,5 +1,6 @@
 /* What a seed stands for in the family of two sites. The operator's commands are among its faults. */
 import type { DocumentPlan } from '../documents/workload.ts'
+import { type Mode, varied } from '../quorum/deployment.ts'
 import type { Fault, Setup } from '../scenarios/plan.ts'
 import { SeededRandom } from '../world/random.ts'
 import { ABSENCES, type AbsenceKind } from './absence.ts'
@@ -12,7 +13,7 @@ export interface SitesPlan extends DocumentPlan {
   /** Of each site. */
   readonly setup: Setup
   readonly sites: {
-    readonly mode: 'receipt' | 'fsync'
+    readonly mode: Mode
     /** One way. */
     readonly distanceMs: number
     /** The site in which any number of servers may lose data. In the other at most one does. */
@@ -47,7 +48,7 @@ export function sitesPlanOf(seed: number): SitesPlan {
     lastNeverPromoted: false,
   }
   const sites = {
-    mode: random.pick(['receipt', 'fsync'] as const),
+    mode: varied(random.pick(['receipt', 'fsync'] as const), seed),
     distanceMs: random.pick([1, 5, 25]),
     fragile: random.pick(['east', 'west'] as const),
   }

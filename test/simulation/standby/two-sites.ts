@@ -149,7 +149,7 @@ export class TwoSites extends Appliance {
   }
 
   cutPower(host: Host): void {
-    if (this.plan.sites.mode === 'fsync' || this.mayForget(host)) return host.losePower()
+    if (this.plan.sites.mode !== 'receipt' || this.mayForget(host)) return host.losePower()
     this.world.network.unplug(host.host)
     host.kill()
   }
