@@ -137,7 +137,13 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
           .syncSets()
           .map(([name, { commitOffset, confirmedIn, leaseMs, waitMs, lostSince: _, ...set }]) => [
             name,
-            { ...set, confirmed_in: confirmedIn, commit_offset: commitOffset, lease_milliseconds: leaseMs, wait_milliseconds: waitMs },
+            {
+              ...set,
+              confirmed_in: confirmedIn,
+              commit_offset: commitOffset,
+              lease_milliseconds: leaseMs,
+              wait_milliseconds: waitMs,
+            },
           ]),
       ),
   )
