@@ -53,7 +53,7 @@ sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=
 
 lab: MINUTES = 60
 lab: SEEDS =
-lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage|soak|sites|buffers|jobs]; see docs/contributing.md
+lab: dist ## real faults, beside Valkey: make lab [SYSTEMS="quorum:200 async valkey"] [DEPLOYMENT=cluster] [PART=recovery|damage|power|soak|sites|buffers|jobs]; see docs/contributing.md
 	@exec node --import ./shared/io/typescript-modules.ts test/lab/main.ts \
 	  --systems="$(SYSTEMS)" --faults="$(FAULTS)" --kinds="$(KINDS)" \
 	  --part="$(PART)" --megabytes="$(MEGABYTES)" --vectors="$(VECTORS)" --seeds="$(SEEDS)" --steps="$(STEPS)" \

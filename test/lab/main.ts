@@ -21,6 +21,7 @@ import { runImport } from './import/part.ts'
 import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
 import { type Options, parseOptions } from './options.ts'
+import { runPower } from './power/part.ts'
 import { runProxy } from './proxy/part.ts'
 import { runRecovery, runSearch } from './recovery/parts.ts'
 import {
@@ -43,7 +44,7 @@ const needs = ({ kinds, counts }: Options, what: 'needsSlowDisk' | 'needsTls') =
 
 function missingProgram(options: Options): string | undefined {
   const { counts } = options
-  if (options.part === 'soak' || options.part === 'jobs') return undefined
+  if (['soak', 'jobs', 'power'].includes(options.part)) return undefined
   if (
     (['damage', 'sites'].includes(options.part) || needs(options, 'needsSlowDisk')) &&
     spawnSync('cc', ['--version']).error
@@ -179,6 +180,7 @@ if (options.part === 'faults') {
     damage: runDamage,
     'damage-up': runDamage,
     soak: runSoak,
+    power: runPower,
     sites: runSites,
     buffers: runBuffers,
     jobs: runJobs,

@@ -19,6 +19,7 @@ const parts = [
   'damage',
   'damage-up',
   'soak',
+  'power',
   'sites',
   'buffers',
   'jobs',
@@ -75,7 +76,7 @@ const shapeNames = Object.keys(shapes) as ShapeName[]
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part'], isCluster: boolean) {
   if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
-  if (part === 'damage-up' || part === 'soak' || part === 'sites' || part === 'jobs')
+  if (['damage-up', 'soak', 'sites', 'jobs', 'power'].includes(part))
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part === 'buffers') {
     // A cluster's URL refuses MONITOR.
@@ -181,7 +182,7 @@ export function parseOptions(args: string[]): Options {
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
-    rounds: integer('ROUNDS', given.rounds || damage?.rounds || (part === 'sites' ? '20' : '5'), 0, 1000),
+    rounds: integer('ROUNDS', given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : '5'), 0, 1000),
     kills: integer('KILLS', given.kills || '9', 0, 1000),
     minutes: integer('MINUTES', given.minutes || '60', 1, 2880),
     faultSeconds: integer('FAULT_SECONDS', given['fault-seconds'] || '60', 0, 3600),
