@@ -21,7 +21,7 @@ test('a shard stays while the others lack the memory, and goes although it and t
   const primaries = await release.settled()
   const [staying, leaving] = [primaries.slice(0, 3), primaries[3]!]
   await applications.stop()
-  for (const pod of staying) await release.ask(pod, 'CONFIG SET maxmemory 1')
+  for (const pod of staying) await release.ask(pod, 'CONFIG SET maxmemory 1 force yes')
   const upgraded = release.upgrade({ 'cluster.shards': 3 })
   await until('the manager waits', managerLog, log => /Waiting: .*maxmemory/.test(log))
   // A move to the paused shard waits at its commit.

@@ -164,7 +164,7 @@ test('a primary over maxmemory keeps its place in the Service', async () => {
   const pod = await primary()
   const status = async (path: string) => (await fetch(`http://${pod.ip}:9379${path}`)).status
   const [, before] = (await release.ask(pod, 'CONFIG GET maxmemory')).split(',')
-  await release.ask(pod, 'CONFIG SET maxmemory 5')
+  await release.ask(pod, 'CONFIG SET maxmemory 5 force yes')
   await until(
     'writes are refused',
     () => status('/readyz'),

@@ -135,7 +135,7 @@ test('a dead host hides no other fault, and what stays down after it is told', {
 }, async () => {
   using it = await Hosts.founded()
   await kill(it.hosts[2])
-  it.client(it.hosts[0]).ask('CONFIG SET maxmemory 1')
+  it.client(it.hosts[0]).ask('CONFIG SET maxmemory 1 force yes')
   await unit(it.hosts[1], 'proxy').stop('SIGKILL')
   expect((await it.news()).sort()).toEqual([
     'critical out-of-memory 10.0.1.2:6379',

@@ -176,8 +176,8 @@ describe('Holdfast', () => {
 test.skipIf(!hasOracles)("Redis's sentinels: a plain failover, with a warning; lag, divergence", async () => {
   const { servers, sentinels } = await startDeployment('redis-8.8', 1, 1)
   const target = at(sentinels[0])
-  expect(await mistake('failover', target, '--coordinated')).toContain('nothing was changed')
-  const { code, out, err } = await holdfast('failover', target, '--json')
+  expect(await mistake('failover', target)).toContain('nothing was changed')
+  const { code, out, err } = await holdfast('failover', target, '--json', '--force')
   expect(err).toContain('cannot coordinate a failover')
   expect(JSON.parse(out)).toMatchObject({ primary: at(servers[1]), coordinated: false })
   expect(code).toBe(0)

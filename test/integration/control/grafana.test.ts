@@ -73,7 +73,7 @@ async function use(server: ServerProcess): Promise<void> {
 /** Writes several times as much as maxmemory allows. */
 async function storm(server: ServerProcess): Promise<void> {
   const client = await server.connect()
-  await send(client, 'CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 8mb')
+  await send(client, 'CONFIG SET maxmemory-policy allkeys-lru', 'CONFIG SET maxmemory 8mb force yes')
   const value = 'x'.repeat(4000)
   for (let batch = 0; batch < 60; batch++) {
     await client.pipeline(Array.from({ length: 100 }, (_, at) => ['SET', `key:${batch}:${at}`, value]))

@@ -75,7 +75,7 @@ test('says in one sentence that all is well, and who is who', async () => {
 
 test('a primary that answers OOM is not shown as taking writes', async () => {
   const client = await servers[0]!.connect()
-  await client.send('CONFIG', 'SET', 'maxmemory', '1')
+  await client.send('CONFIG', 'SET', 'maxmemory', '1', 'force', 'yes')
   await untilShown('h1', 'The memory is full')
   await untilShown('.primary', 'takes no writes')
   await untilShown('main > .plots', '% of 1 B')

@@ -103,7 +103,7 @@ function overgrown(count = 1) {
   scene.ask('FLUSHALL')
   scene.churn(10)
   const limit = () => {
-    for (const server of scene.servers) scene.ask('CONFIG SET backup-max-size 32kb', server)
+    for (const server of scene.servers) scene.ask('CONFIG SET backup-max-size 32kb force yes', server)
   }
   return { ...scene, limit }
 }

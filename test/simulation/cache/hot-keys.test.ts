@@ -24,7 +24,7 @@ test.each(['allkeys-lfu', 'allkeys-lru'])('hot keys survive the death of the pri
   expect(primary.node.server.replicationLog.end).toBe(end)
   primary.kill()
   trio.ask(replica, 'REPLICAOF NO ONE')
-  trio.ask(replica, `CONFIG SET maxmemory ${replica.node.server.countedMemory() - 1_000_000}`)
+  trio.ask(replica, `CONFIG SET maxmemory ${replica.node.server.countedMemory() - 1_000_000} force yes`)
   world.run(1000)
   expect(replica.node.server.keyspace.keys()).toBeLessThan(2500)
   expect(each(replica, 400, "'exists','k'..i")).toBe(':400')

@@ -67,7 +67,7 @@ function testSite(kind: string): void {
   ])(`${HANGS}, and its replicas have %s; quorum-writes %s`, { tags: 'release' }, (line, mode) => {
     const site = SITES[kind]([`quorum-writes ${mode}`])
     for (const { host } of site.group.filter(({ node }) => node.replication.isReplica()))
-      expect(new VirtualClient(site.world, host).ask(`CONFIG SET ${line}`)).toBe('+OK')
+      expect(new VirtualClient(site.world, host).ask(`CONFIG SET ${line} force yes`)).toBe('+OK')
     const primary = site.group.find(({ node }) => !node.replication.isReplica())!
     holdTrial(site, HANGS, 0)
     expect(primary.node.replication.isReplica()).toBe(true)
@@ -269,7 +269,7 @@ test('on slow disks, no second replica wins on the bus while the first is saving
 test('a primary does not hand over to replicas whose first base is still being written', () => {
   const it = appliance([])
   const [primary, ...replicas] = it.servers
-  for (const replica of replicas) it.commands(replica, ['CONFIG SET appendonly no'], 1000, () => {})
+  for (const replica of replicas) it.commands(replica, ['CONFIG SET appendonly no force yes'], 1000, () => {})
   it.world.run(100)
   for (const { disk } of it.servers) disk.syncMs = 2500
   for (const replica of replicas) it.command(replica, 'CONFIG SET appendonly yes')

@@ -124,7 +124,7 @@ test('a failover does not wait for an old primary that the sentinels cannot reac
   for (const n of [2, 3]) it.sentinels.get(n).kill()
   for (const { host } of [sentinel(1), server(2), server(3)]) it.world.network.cut(host, server(1).host)
   it.world.run(3000)
-  await expectDone(it, 'failover --wait 10')
+  await expectDone(it, 'failover --force --wait 10')
 })
 
 test('a signal ends a job before its next step', async () => {

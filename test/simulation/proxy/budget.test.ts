@@ -17,7 +17,7 @@ function startCache(way: string, hotBytes: number, budget = '1mb', config = '', 
   admin.ask('CONFIG SET repl-backlog-size 16384')
   admin.ask(`SETRANGE hot ${hotBytes - 1} x`)
   admin.ask('SET short 1')
-  admin.ask(`CONFIG SET maxmemory ${server.countedMemory() + 200_000}`)
+  admin.ask(`CONFIG SET maxmemory ${server.countedMemory() + 200_000} force yes`)
   const scene = {
     ...it,
     admin,

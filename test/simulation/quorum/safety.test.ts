@@ -134,7 +134,7 @@ test("data has an epoch only with that epoch's first entry", () => {
 test('a member that may have lost writes does not vote', () => {
   const it = new Trio()
   const [a, b, c] = it.servers
-  for (const line of ['CONFIG SET appendonly no', 'CONFIG REWRITE', 'SAVE'])
+  for (const line of ['CONFIG SET appendonly no force yes', 'CONFIG REWRITE', 'SAVE'])
     expect(it.ask(b, line)).toBe('+OK')
   withLaggard(it)
   it.restart(b)

@@ -96,7 +96,7 @@ describe('the mode', () => {
     for (const server of it.servers) server.boot()
     it.until(a, 'state', 'leader')
     expect([it.ask(a, 'INCR n'), it.info(b, 'mode')]).toEqual([':2', 'fsync'])
-    expect(it.ask(a, 'CONFIG SET appendonly no')).toContain("needs 'appendonly yes'")
+    expect(it.ask(a, 'CONFIG SET appendonly no force yes')).toContain("needs 'appendonly yes'")
     c.kill()
     expect(it.ask(a, 'CONFIG SET quorum-writes no')).toBe('+OK')
     it.world.run(100)
