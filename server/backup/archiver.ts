@@ -52,6 +52,8 @@ const STAND_IN_MS = 5000
  */
 const LOG_PER_SNAPSHOT = 4
 const LOG_BYTES_MIN = 256 * 2 ** 20
+/** Retention deletes a snapshot together with its log, so that log may take only this share of the limit. */
+const LOG_SHARE = 1 / 16
 /** How often the archiver checks that the store still has its snapshot. */
 const CHECK_MS = 60_000
 const SNAPSHOT_RETRY_MAX_MS = 300_000
@@ -265,13 +267,16 @@ export class Archiver {
     // data.
     if (snapshot.offset <= repairOrderedAt && repairOrderedAt < this.uploaded) return true
     const logBytes = this.uploaded - snapshot.offset + BLOCK_BYTES * (this.segments - this.segmentsAtSnapshot)
-    const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshot.bytes)
-    // Retention deletes a snapshot together with its log, so a small limit on the size needs frequent
-    // snapshots.
-    const bytesMax = store.number('backup-max-size') || this.bytesMax
-    const bounded = Math.max(snapshot.bytes, bytesMax / LOG_PER_SNAPSHOT || usual)
     const ageMs = parts.held.last!.timeMs - snapshot.timeMs
-    return logBytes > Math.min(usual, bounded) || ageMs >= 1000 * store.number('backup-snapshot-interval')
+    return logBytes > this.logBytesMax || ageMs >= 1000 * store.number('backup-snapshot-interval')
+  }
+
+  /** So much log makes the next snapshot due. */
+  private get logBytesMax(): number {
+    const snapshotBytes = this.snapshot?.bytes ?? 0
+    const usual = Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * snapshotBytes)
+    const bytesMax = this.server.store.number('backup-max-size') || this.bytesMax
+    return Math.min(usual, Math.max(snapshotBytes, LOG_SHARE * bytesMax || usual))
   }
 
   private *putSnapshot(): Task<StoredSnapshot> {
@@ -347,9 +352,7 @@ export class Archiver {
       last = limits()
       this.isPruneDue = isSettled = false
       try {
-        const situation = this.situation()
-        this.bytesMax = situation.bytesMax
-        const window = yield* new Pruning(lane, this.shard, situation, logger).run()
+        const window = yield* new Pruning(lane, this.shard, this.situation(), logger).run()
         if (window !== null) this.upkeep = { ...window, problem: '' }
         isSettled = window !== null
       } catch (error) {
@@ -366,11 +369,14 @@ export class Archiver {
     const { store } = this.server
     const { timeMs: nowMs, needsQuorum: isSole, timeline } = this.parts.held.last!
     const live = [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])]
+    this.bytesMax = sizeLimit(this.server, live.length)
     return {
       nowMs,
       retentionMs: 1000 * retentionOf(this.server),
       intervalMs: 1000 * store.number('backup-snapshot-interval'),
-      bytesMax: sizeLimit(this.server, live.length),
+      bytesMax: this.bytesMax,
+      // The log may make the next snapshot larger by its own size.
+      growthBytes: 2 * this.logBytesMax + (this.snapshot?.bytes ?? 0),
       isSole,
       timeline,
       currentMs: this.snapshot?.timeMs ?? nowMs,

@@ -34,6 +34,8 @@ import {
   succeededMs,
 } from './ownership.ts'
 import {
+  addWithin,
+  bytesOf,
   type Events,
   type Limits,
   type Loss,
@@ -41,7 +43,6 @@ import {
   type Span,
   spansOf,
   trustedNow,
-  withinBound,
 } from './spans.ts'
 import type { Window } from './status.ts'
 import { StoreError } from './store.ts'
@@ -53,12 +54,18 @@ const UPLOAD_MAX_MS = 24 * HOUR_MS
 const DEFAULT_RETENTION_S = 7 * 86_400
 /** So many flushes stay listed in a hole. Otherwise an undo of the last flush would pick an earlier one. */
 const LOST_FLUSHES_MAX = 8
+/** Earlier histories may take this share of the size limit, and more while our own does not need the rest. */
+const INHERITED_SHARE = 1 / 2
 const GO_LAST: readonly Fact['kind'][] = ['into', 'from', 'place']
 
 export interface Situation extends Limits {
   readonly timeline: string
   /** The folders of all present shards; only the shard's ID where its suffix is not known. */
   readonly live: readonly string[]
+}
+
+interface Predecessor extends Deployment {
+  readonly bytes: number
 }
 
 function dateOf(timeMs: number): string {
@@ -98,9 +105,13 @@ export class Pruning {
     // After a clock was set back, the present may lie in a hole.
     const facts = (yield* own.facts()).filter(fact => fact.kind !== 'hole' || fact.timeMs <= now.currentMs)
     const spans = spansOf(yield* own.snapshots(), facts)
-    const cutMs = spans.length > 1 ? yield* this.thin(spans, facts) : 0
+    if (now.bytesMax > 0) yield* own.weigh(spans)
+    const inherited = yield* this.weigh(yield* this.pruneEnded(spans))
+    const lentBytes = Math.min(bytesOf(inherited) / now.live.length, INHERITED_SHARE * now.bytesMax)
+    const { cutMs, bytes } = yield* this.thin(spans, facts, now.bytesMax - lentBytes)
     yield* this.removeAbandonedUploads(spans)
-    const inheritedCutMs = yield* this.pruneEnded(spans)
+    const left = Math.max(lentBytes, now.bytesMax - now.growthBytes - bytes)
+    const inheritedCutMs = yield* this.bound(inherited, left * now.live.length)
     return { fromMs: Math.max(cutMs, spans[0]?.fromMs ?? 0), cutMs: Math.max(cutMs, inheritedCutMs) }
   }
 
@@ -127,13 +138,18 @@ export class Pruning {
     throw new StoreError(`Another primary archives to ${this.own.name} too, or a clock was set back`)
   }
 
-  /** Deletes the spans that `plan` does not keep. Returns the end of the last hole. */
-  private *thin(spans: readonly Span[], facts: readonly Fact[]): Task<number> {
+  /** Deletes the spans that `plan` does not keep. Returns the end of the last hole, and the size of the rest. */
+  private *thin(
+    spans: readonly Span[],
+    facts: readonly Fact[],
+    bytesMax: number,
+  ): Task<{ cutMs: number; bytes: number }> {
     const { now, own } = this
-    if (now.bytesMax > 0) yield* own.weigh(spans)
+    if (spans.length < 2) return { cutMs: 0, bytes: bytesOf(spans) }
     const flushes = flushesIn(yield* own.list('flushes'))
     const restores = restoresIn(yield* own.list('restores'))
-    const { kept, abandoned } = plan(spans, { flushes, restores, facts, peers: yield* this.peers() }, now)
+    const events = { flushes, restores, facts, peers: yield* this.peers() }
+    const { kept, abandoned } = plan(spans, events, { ...now, bytesMax })
     assert(kept.at(-1) === spans.at(-1), 'the last snapshot is kept')
     const bridgeMs = yield* this.bridgeEnd(spans, facts)
     const front = { fromMs: 0, untilMs: bridgeMs > 0 ? 0 : kept[0]!.fromMs }
@@ -169,7 +185,7 @@ export class Pruning {
       if (isOld || (fact.kind === 'hole' && !isAmong(holes, fact))) yield* own.remove(factName(fact))
     }
     yield* own.removeEvents(front.untilMs - QUIET_MS)
-    return holes.at(-1)?.timeMs ?? 0
+    return { cutMs: holes.at(-1)?.timeMs ?? 0, bytes: bytesOf(kept) }
   }
 
   /**
@@ -229,14 +245,14 @@ export class Pruning {
 
   /**
    * Deletes expired folders that have no archiver of their own: those of shards that have left the cluster,
-   * of our predecessors, and of abandoned histories. Each is deleted whole. Returns the end of the latest
-   * history that was deleted for lack of room, or 0.
+   * of our predecessors, and of abandoned histories. Each is deleted whole. Returns the predecessors that
+   * are left and that no other deployment needs, the latest first.
    */
-  private *pruneEnded(spans: readonly Span[]): Task<number> {
+  private *pruneEnded(spans: readonly Span[]): Task<Deployment[]> {
     const { now } = this
     const all = yield* this.deployments()
     const ours = ownerOf(this.own.name, all)
-    if (ours === undefined) return 0
+    if (ours === undefined) return []
     const lineage = lineageOf(ours, all)
     const nowMs = trustedNow(spans, now, ours.beganMs)
     const hasExpired = ({ name, endMs }: Folder): boolean =>
@@ -260,36 +276,52 @@ export class Pruning {
       yield* this.erase(oldest.folders)
       lineage.pop()
     }
-    const unshared = lineage
-      .slice(1)
-      .filter(each => claimantsOf(each, all).every(heir => lineage.includes(heir)))
-    return now.bytesMax > 0 && unshared.length > 1 ? yield* this.bound(unshared) : 0
+    return lineage.slice(1).filter(each => claimantsOf(each, all).every(heir => lineage.includes(heir)))
+  }
+
+  /** Returns none if there is no limit on the size. */
+  private *weigh(predecessors: readonly Deployment[]): Task<Predecessor[]> {
+    const weighed: Predecessor[] = []
+    for (const each of this.now.bytesMax > 0 ? predecessors : []) {
+      let bytes = 0
+      for (const folder of each.folders) bytes += bytesOf(yield* this.spansIn(folder))
+      weighed.push({ ...each, bytes })
+    }
+    return weighed
+  }
+
+  private *spansIn({ name, facts }: Folder): Task<Span[]> {
+    const folder = new StoredFolder(this.lane, name)
+    const spans = spansOf(yield* folder.snapshots(), facts)
+    yield* folder.weigh(spans)
+    return spans
   }
 
   /**
-   * Deletes the predecessors, given latest first, that exceed the size limit. Returns as `pruneEnded` does.
+   * Makes the predecessors, given latest first, fit into `room`. The latest and the largest stay, and are
+   * thinned if that is not enough; others are deleted whole. Returns the end of the latest of those, or 0.
    */
-  private *bound(predecessors: readonly Deployment[]): Task<number> {
-    const { bytesMax, live } = this.now
-    const weighed: (Deployment & { bytes: number })[] = []
-    for (const each of predecessors) {
-      let bytes = 0
-      for (const { name, facts } of each.folders) {
-        const folder = new StoredFolder(this.lane, name)
-        const spans = spansOf(yield* folder.snapshots(), facts)
-        yield* folder.weigh(spans)
-        for (const span of spans) bytes += span.bytes
-      }
-      weighed.push({ ...each, bytes })
-    }
-    const largest = weighed.toSorted((a, b) => b.bytes - a.bytes).slice(0, 1)
-    const kept = withinBound(bytesMax * live.length, [...largest, ...weighed])
-    const dropped = weighed.filter(each => !kept.has(each))
+  private *bound(predecessors: readonly Predecessor[], room: number): Task<number> {
+    if (bytesOf(predecessors) <= room) return 0
+    const kept = new Set([predecessors[0]!, predecessors.toSorted((a, b) => b.bytes - a.bytes)[0]!])
+    addWithin(kept, predecessors, room)
+    const dropped = predecessors.filter(each => !kept.has(each) && each.bytes > 0)
     for (const { name } of dropped.flatMap(({ folders }) => folders)) {
       yield* new StoredFolder(this.lane, name).removeHistory()
       this.log.warning(
         `Backup: backup-max-size leaves no room for the earlier history ${name}. It is deleted.`,
       )
+    }
+    const share = room / bytesOf(kept)
+    for (const { endMs, folders } of share < 1 ? kept : []) {
+      const live = folders.map(({ name }) => name)
+      // Its spans expire together, so only their size counts here.
+      const ended = { ...this.now, nowMs: endMs, currentMs: endMs, retentionMs: endMs, growthBytes: 0, live }
+      for (const folder of folders) {
+        const spans = yield* this.spansIn(folder)
+        const pruning = new Pruning(this.lane, folder.name, ended, this.log)
+        yield* pruning.thin(spans, folder.facts, Math.max(1, share * bytesOf(spans)))
+      }
     }
     return dropped[0]?.endMs ?? 0
   }

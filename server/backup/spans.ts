@@ -2,16 +2,15 @@
  * What retention keeps, as a pure decision (docs/backups.md, "What is kept"). The unit is a *span*: a
  * snapshot with the log up to the next one. The *window* is the latest spans, as far as age and size allow.
  * An *undo point* is an older span that is kept because it has the state just before a flush, a restore or a
- * loss of keys.
+ * loss of keys. One size limit holds for both.
  */
-import { assert } from '../../shared/bytes/assert.ts'
 import { type Fact, holesIn, type Interval } from './facts.ts'
 import { HOUR_MS, QUIET_MS, type StoredFlush, type StoredRestore, type StoredSnapshot } from './layout.ts'
 
 /** The size limit always leaves so many spans, because the last one may have no log yet. */
 const SPANS_MIN = 2
-/** Undo points may take this many times `backup-max-size`, or this many times the largest of them. */
-const UNDO_FACTOR = 4
+/** The window gets this share of the size limit before the less urgent undo points get any. */
+const WINDOW_SHARE = 1 / 2
 /** Restores that follow each other within this time count as attempts to mend one mistake. */
 const SERIES_MS = HOUR_MS
 /** The time that an operator has to correct a clock that has leapt, unless the retention is shorter. */
@@ -29,6 +28,8 @@ export interface Limits {
   readonly intervalMs: number
   /** 0 for none. */
   readonly bytesMax: number
+  /** What the archiver may add before it prunes again. It counts against `bytesMax`. */
+  readonly growthBytes: number
   /** The time of the snapshot that the archiver's log follows, or now. */
   readonly currentMs: number
   /** True with quorum writes, where no second primary can archive beside us. */
@@ -92,31 +93,26 @@ export function trustedNow(spans: readonly Span[], limits: Limits, beganMs = 0):
   return Math.min(limits.nowMs, earlierMs + 2 * limits.intervalMs)
 }
 
-/**
- * Takes each of `wanted` in turn if the bound on undo points has room for it, so at least the first four; and
- * then each of `optional`, which do not raise the bound.
- */
-export function withinBound<T extends { readonly bytes: number }>(
-  bytesMax: number,
+export function bytesOf(all: Iterable<{ readonly bytes: number }>): number {
+  return Iterator.from(all).reduce((sum, { bytes }) => sum + bytes, 0)
+}
+
+/** Adds each of `wanted` in turn, if the sum of the sizes then stays within `bytesMax`. */
+export function addWithin<T extends { readonly bytes: number }>(
+  kept: Set<T>,
   wanted: readonly T[],
-  optional: readonly T[] = [],
-): Set<T> {
-  const taken = new Set<T>()
-  let used = 0
-  const take = (all: readonly T[], bound: number): void => {
-    for (const each of all) {
-      if (taken.has(each) || used + each.bytes > bound) continue
-      taken.add(each)
-      used += each.bytes
-    }
+  bytesMax: number,
+): void {
+  let used = bytesOf(kept)
+  for (const each of wanted) {
+    if (kept.has(each) || used + each.bytes > bytesMax) continue
+    kept.add(each)
+    used += each.bytes
   }
-  take(wanted, UNDO_FACTOR * wanted.reduce((most, { bytes }) => Math.max(most, bytes), bytesMax))
-  take(optional, UNDO_FACTOR * bytesMax)
-  return taken
 }
 
 export function plan(spans: readonly Span[], events: Events, limits: Limits): Plan {
-  const { bytesMax, currentMs, intervalMs, isSole, nowMs, retentionMs } = limits
+  const { bytesMax, currentMs, growthBytes, intervalMs, isSole, nowMs, retentionMs } = limits
   if (spans.length < SPANS_MIN) return { kept: spans, abandoned: [] }
   const cutoffMs = trustedNow(spans, limits) - retentionMs
   // Without quorum writes, the last snapshot before the cutoff may come from a server that was a second
@@ -124,37 +120,43 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
   // that much more.
   const young = spans.filter(({ untilMs }) => untilMs > cutoffMs - (isSole ? 0 : intervalMs))
   // Spans that a wrong clock has dated in the future are kept, but do not count against the size limit.
-  const window = young.filter(({ fromMs }) => fromMs <= nowMs)
-  let bytes = window.reduce((sum, span) => sum + span.bytes, 0)
-  while (bytes > bytesMax && window.length > SPANS_MIN && window[0]!.fromMs < currentMs)
-    bytes -= window.shift()!.bytes
-  const { points, restarts } = undoPoints(spans, events, cutoffMs, isSole)
+  const window = young.filter(({ fromMs }) => fromMs <= nowMs).reverse()
+  const isInUse = (span: Span, at: number): boolean => at < SPANS_MIN || span.fromMs >= currentMs
+  const { greatest, urgent, others, restarts } = undoPoints(spans, events, cutoffMs, isSole)
+  // No limit deletes these: it would make the mistake final for which the backups are there.
+  const kept = new Set([...window.filter(isInUse), ...greatest])
+  const room = bytesMax > 0 ? bytesMax - growthBytes : Infinity
+  const widen = (bytes: number): void => {
+    for (const span of window) {
+      addWithin(kept, [span], bytes)
+      if (!kept.has(span)) return
+    }
+  }
+  addWithin(kept, urgent, room)
+  widen(Math.min(room, bytesOf(kept) + WINDOW_SHARE * room))
   // An operator's first restore may pick the wrong moment. So the spans before it stay too, if there is room.
-  const searched = young.filter(({ fromMs }) => fromMs <= (events.restores.at(-1)?.timeMs ?? 0))
-  const isOutside = (span: Span): boolean => span.fromMs < (window[0]?.fromMs ?? 0)
-  const wanted = [...new Set(points)].filter(isOutside)
-  const pinned = withinBound(bytesMax, wanted, [...searched, ...restarts].filter(isOutside))
-  assert(
-    wanted.slice(0, UNDO_FACTOR).every(span => pinned.has(span)),
-    'the most needed undo points are kept',
-  )
+  const searched = window.filter(({ fromMs }) => fromMs <= (events.restores.at(-1)?.timeMs ?? 0))
+  addWithin(kept, [...others, ...searched, ...restarts], room)
+  widen(room)
   const leap = leapIn(spans, limits)
   return {
-    kept: spans.filter(span => !isOutside(span) || span === leap || pinned.has(span)),
-    abandoned: wanted.filter(span => !pinned.has(span)),
+    kept: spans.filter(
+      span => kept.has(span) || span === leap || span === spans.at(-1) || span.fromMs > nowMs,
+    ),
+    abandoned: [...new Set([...urgent, ...others])].filter(span => !kept.has(span)),
   }
 }
 
 /**
- * The undo points, the most needed first. `restarts` are the spans before restarts that seem to have lost no
- * keys; they are kept only if there is room.
+ * The undo points, each list with the most needed first. `greatest` undoes the loss of the most keys.
+ * `restarts` are the spans before restarts that seem to have lost none.
  */
 function undoPoints(
   spans: readonly Span[],
   { facts, flushes, restores, peers }: Events,
   cutoffMs: number,
   isSole: boolean,
-): { points: Span[]; restarts: Span[] } {
+): { greatest: Span[]; urgent: Span[]; others: Span[]; restarts: Span[] } {
   const isRecent = ({ timeMs }: Instant): boolean => timeMs > cutoffMs
   const isLoss = (flush: Loss): boolean => flush.keys > 0 && isRecent(flush)
   const at = (instant: Instant | undefined): Span[] => (instant ? spansFor(instant, spans, isSole) : [])
@@ -170,9 +172,9 @@ function undoPoints(
     .filter((each, n) => isRecent(each) && each.id !== restores[n - 1]?.id)
     .map(each => ({ ...each, keys: at(each)[0]?.snapshot.keys ?? 0 }))
   const sources = begun.map(({ sourceMs }) => ({ timeMs: sourceMs }))
+  const greatest = losses.toReversed().sort(greatestFirst)[0] ?? shared.toReversed().sort(greatestFirst)[0]
   const urgent = [
     losses.at(-1),
-    losses.toSorted(greatestFirst)[0],
     begun.findLast(({ timeMs }, n) => timeMs - (begun[n - 1]?.timeMs ?? 0) > SERIES_MS),
     begun.at(-1),
     sources.at(-1),
@@ -186,7 +188,9 @@ function undoPoints(
   // Another shard has stopped some time before its restart, so `restarts` also gets the span before that one.
   const ofPeers = peers.starts.filter(isRecent).flatMap(at)
   return {
-    points: [...urgent.flatMap(each => each.slice(0, 1)), ...urgent.flat(), ...others.flatMap(at)],
+    greatest: at(greatest ?? begun.at(-1)),
+    urgent: [...urgent.flatMap(each => each.slice(0, 1)), ...urgent.flat()],
+    others: others.flatMap(at),
     restarts: [...starts.flatMap(at), ...ofPeers.flatMap(span => [span, ...at({ timeMs: span.fromMs - 1 })])],
   }
 }

@@ -8,6 +8,9 @@ import { Trio } from '../quorum/trio.ts'
 import { restored } from './restored.ts'
 
 export const SMALL = 'backup-max-size 64kb'
+/** This has room for a few undo points beside the window. */
+export const MODEST_BYTES = 256 * 1024
+export const MODEST = `backup-max-size ${MODEST_BYTES}`
 export const BRIEF = 'backup-retention 1s\nbackup-snapshot-interval 1s\nbackup-max-size 1'
 
 export function deployment(config = SMALL, count = 1) {

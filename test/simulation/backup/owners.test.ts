@@ -7,7 +7,7 @@ import { unstamped } from '../../support/small-files.ts'
 import { stringAt } from '../checkers/data.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { EPOCH_MS, PROCESS } from '../world/host.ts'
-import { BRIEF, deployment, SMALL } from './deployment.ts'
+import { BRIEF, deployment, MODEST, SMALL } from './deployment.ts'
 import { restored } from './restored.ts'
 
 const UNDO = { beforeFlush: true }
@@ -48,7 +48,7 @@ test.each(['was empty', 'was not flushed'])(
 )
 
 test('all shards keep the moment before one of them started empty', async () => {
-  const { world, servers, churn, precious } = cluster('appendonly no')
+  const { world, servers, churn, precious } = cluster('appendonly no', 'backup-max-size 320kb')
   churn(8)
   const beforeMs = world.time.now
   servers[0].kill()
@@ -249,7 +249,7 @@ test.each([1, 2])(
   'a cluster of which %d shards move keeps its history for the retention',
   { tags: 'release' },
   async count => {
-    const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 40s')
+    const { scene, world, servers, store, churn, folder, precious } = cluster('backup-retention 40s', MODEST)
     const [former, stopMs] = [folder(), world.time.now]
     for (const server of servers.slice(0, count)) server.kill()
     elsewhere(scene, servers.slice(0, count))
@@ -279,7 +279,7 @@ test('a cluster goes on in the folders of 0.3.0, and keeps their undo point', as
 
 /** Stopped after a flush. A rolling upgrade leaves `main` in `backup.state`. */
 function earlierRelease(count: number, isRolling = false) {
-  const scene = deployment(SMALL, count)
+  const scene = deployment(isRolling ? '' : SMALL, count)
   scene.ask('FLUSHALL')
   scene.world.run(1500)
   for (const server of scene.servers) {

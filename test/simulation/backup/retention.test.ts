@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { LATEST } from '../../../cli/core/flags/times.ts'
 import { Owners } from '../../../cli/jobs/backups/owners.ts'
 import { EPOCH_MS } from '../world/host.ts'
-import { BRIEF, deployment, SMALL } from './deployment.ts'
+import { BRIEF, deployment, MODEST, MODEST_BYTES, SMALL } from './deployment.ts'
 import { restored } from './restored.ts'
 
 test.each([
@@ -35,7 +35,9 @@ test('an undo point goes when the retention has passed', async () => {
 })
 
 test('constant flushes stay within the bound, and the greatest and the last are kept', async () => {
-  const { world, ask, churn, precious, bytes } = deployment()
+  const { world, ask, churn, precious, store, bytes } = deployment(MODEST)
+  let mostBytes = 0
+  store.onChange = () => (mostBytes = Math.max(mostBytes, bytes()))
   const flushOften = () => {
     for (let n = 0; n < 25; n++, churn(2)) ask('FLUSHALL')
   }
@@ -50,7 +52,7 @@ test('constant flushes stay within the bound, and the greatest and the last are 
   churn(15)
   expect(await precious(greatestMs, { beforeFlush: true })).toBe('greatest')
   expect(await precious(LATEST, { beforeFlush: true })).toBe('last')
-  expect(bytes()).toBeLessThan(6 * 65_536)
+  expect(mostBytes).toBeLessThan(MODEST_BYTES)
 })
 
 test('the state before a start without data is kept from that start on, however long the stop was', async () => {
@@ -82,6 +84,23 @@ test('a wiped deployment reads its former history, and keeps it for the retentio
   expect(await (await history()).survey()).toMatchObject({ periods: { length: 2 }, damage: [] })
   churn(20)
   expect(store.names(former)).toEqual([])
+})
+
+test('an earlier history shares the limit, and keeps its undo point and its last moment', async () => {
+  const { trio, world, primary, store, ask, churn, precious, bytes } = deployment(MODEST)
+  let mostBytes = 0
+  store.onChange = () => (mostBytes = Math.max(mostBytes, bytes()))
+  ask('FLUSHALL')
+  ask('SET precious later')
+  churn(25)
+  const stopMs = world.time.now
+  primary.kill()
+  trio.wipe(primary)
+  primary.boot()
+  world.run(1000)
+  churn(30)
+  expect([await precious(stopMs, { beforeFlush: true }), await precious(stopMs)]).toEqual(['yes', 'later'])
+  expect(mostBytes).toBeLessThan(MODEST_BYTES)
 })
 
 test('wipe after wipe stays within the bound, and keeps the largest history', async () => {
@@ -185,7 +204,7 @@ test('a store that refuses to delete is a failure on the primary, and no reason 
 
 test('a gap is counted once on every server, and what led to a flush in it is kept', async () => {
   const { world, primary, servers, store, ask, info, churn, precious, problems } = deployment(
-    `${SMALL}\nbackup-buffer-size 1mb\nbackup-spool-size 1mb`,
+    `backup-max-size 400kb\nbackup-buffer-size 1mb\nbackup-spool-size 1mb`,
     3,
   )
   const beforeMs = world.time.now - 1300

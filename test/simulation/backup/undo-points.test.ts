@@ -4,7 +4,7 @@ import { LATEST } from '../../../cli/core/flags/times.ts'
 import { Pruning } from '../../../server/backup/retention.ts'
 import { request } from '../world/client.ts'
 import { EPOCH_MS } from '../world/host.ts'
-import { deployment, SMALL } from './deployment.ts'
+import { deployment, MODEST, MODEST_BYTES, SMALL } from './deployment.ts'
 
 const UNDO = { beforeFlush: true }
 
@@ -27,7 +27,7 @@ function flushCache({ trio, primary, churn }, times: number): void {
 }
 
 test('the states before the first and the last of many wrong restores stay, and the last source', async () => {
-  const scene = deployment()
+  const scene = deployment(MODEST)
   const { world, churn, precious, bytes } = scene
   flushCache(scene, 12)
   churn(4)
@@ -39,11 +39,11 @@ test('the states before the first and the last of many wrong restores stay, and 
   churn(10)
   expect(await precious(undos[0])).toBe('yes')
   expect([await precious(undos[9]), await precious(sources[9])]).toEqual(['8', '8'])
-  expect(bytes()).toBeLessThan(6 * 65_536)
+  expect(bytes()).toBeLessThan(MODEST_BYTES)
 })
 
 test('routine flushes do not displace an accident that is neither the greatest nor the last', async () => {
-  const scene = deployment()
+  const scene = deployment(MODEST)
   const { world, ask, churn, precious } = scene
   ask('MSET c 1 d 1 e 1')
   ask('FLUSHALL')
@@ -129,7 +129,7 @@ test.each([
   ['set back by 70 s', -70_000, -70_000],
   ['set forward by an hour', 3_600_000, 3_600_000],
 ])('an undo point outlasts a clock that is %s', async (_, firstMs, thenMs) => {
-  const { world, primary, ask, churn, precious, bytes, history, info } = deployment()
+  const { world, primary, ask, churn, precious, bytes, history, info } = deployment(MODEST)
   churn(8)
   ask('FLUSHALL')
   churn(10)
@@ -139,7 +139,7 @@ test.each([
   churn(110)
   world.run(3000)
   expect(await precious(LATEST, UNDO)).toBe('yes')
-  expect(bytes()).toBeLessThan(6 * 65_536)
+  expect(bytes()).toBeLessThan(MODEST_BYTES)
   expect((await (await history()).survey()).damage).toEqual([])
   expect(info().backup_status).toBe('ok')
 })
@@ -148,7 +148,7 @@ test('retention that is interrupted at any request leaves a sound store, and the
   const { world, store, info, folder, precious, history } = overgrown()
   const nowMs = EPOCH_MS + world.time.now
   const situation = {
-    ...{ nowMs, currentMs: nowMs, retentionMs: 1e9, intervalMs: 2000, bytesMax: 32_768 },
+    ...{ nowMs, currentMs: nowMs, retentionMs: 1e9, intervalMs: 2000, bytesMax: 32_768, growthBytes: 0 },
     ...{ isSole: false, timeline: info().backup_timeline, live: [folder()] },
   }
   const lane = {
