@@ -6,6 +6,7 @@
 import type { Client } from '../shared/client/client.ts'
 import type { Args } from '../shared/resp/args.ts'
 import type { BackupStatus } from './backup/status.ts'
+import type { StorePort } from './backup/store.ts'
 import type { Cluster } from './cluster/cluster.ts'
 import type { SlotMigrations } from './cluster/migration/slot-migrations.ts'
 import type { ProxyViews } from './cluster/routing/proxy-views.ts'
@@ -154,8 +155,10 @@ export interface Subsystems {
   readonly verifier: Verifier
   /** Those that watch this server. */
   sentinels(): KnownSentinel[]
-  /** Null without `backup-to`. */
+  /** Null while `backup-to` asks for none. */
   readonly backups: {
+    /** The history on this server's disk. It may be one from before `backup-to` named a store. */
+    readonly ownStore: StorePort
     status(): BackupStatus
     /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Returns its time in the backups, or 0. */
     noteFlush(db: number, keys: number): number

@@ -27,7 +27,8 @@ import {
   snapshotName,
   UNSHARDED,
 } from './layout.ts'
-import { limitsOf, retentionOf, sizeLimit } from './reach.ts'
+import type { OwnDisk } from './own-disk.ts'
+import { bufferBytes, limitsOf, retentionOf, sizeLimit } from './reach.ts'
 import { type Owner, Registration } from './registration.ts'
 import { Pruning, type Situation } from './retention.ts'
 import type { SnapshotFile } from './snapshot-file.ts'
@@ -58,6 +59,8 @@ const LOG_SHARE = 1 / 16
 const CHECK_MS = 60_000
 const SNAPSHOT_RETRY_MAX_MS = 300_000
 const PRUNE_RETRY_MS = 15_000
+/** While the data files lack room, pruning is repeated this often. */
+const GIVE_WAY_MS = 2000
 
 export interface ArchiverParts extends Owner {
   readonly engine: Engine
@@ -65,6 +68,8 @@ export interface ArchiverParts extends Owner {
   readonly turns: Turns
   readonly store: StorePort
   readonly file: SnapshotFile
+  /** Set if the store is on this server's own disk. */
+  readonly disk: OwnDisk | null
 }
 
 export class Archiver {
@@ -94,9 +99,10 @@ export class Archiver {
 
   /**
    * Goes on from `progress` if the log since then is held. Otherwise it begins a history at the last mark.
-   * @param isTakeover this site has just become active, so the snapshot begins before the waiting writes run
+   * @param isPressing the snapshot begins at once, as it must before the waiting writes of a site that has
+   *   just become active
    */
-  constructor(parts: ArchiverParts, shard: string, progress: Progress | null, isTakeover: boolean) {
+  constructor(parts: ArchiverParts, shard: string, progress: Progress | null, isPressing: boolean) {
     const lane = (): Lane => new Lane(parts.store, parts.turns)
     this.parts = parts
     this.server = parts.engine.server
@@ -107,7 +113,7 @@ export class Archiver {
     this.since = parts.turns.nowMs()
     this.progress = progress !== null && parts.held.hasMarkAt(progress.offset) ? progress : null
     this.uploaded = this.progress?.offset ?? parts.held.last!.offset
-    for (const task of [this.archiveLog(), this.takeSnapshots(isTakeover)]) runTask(task)
+    for (const task of [this.archiveLog(), this.takeSnapshots(isPressing)]) runTask(task)
     // Deployments of 0.3.0 all use that folder, so we prune nothing in it. It expires as a whole, once the
     // primary has been upgraded and has begun a folder with a suffix.
     if (shard !== UNSHARDED) runTask(this.retain())
@@ -203,7 +209,7 @@ export class Archiver {
           this.isHurried ||
           this.parts.held.hasRestoreFrom(this.uploaded) ||
           this.uploaded <= (this.taken?.offset ?? -1)
-        const early = Math.min(SEGMENT_BYTES, EARLY_SHARE * this.server.store.number('backup-buffer-size'))
+        const early = Math.min(SEGMENT_BYTES, EARLY_SHARE * bufferBytes(this.server.store))
         return bytes >= early || (bytes > 0 && (isAwaited || turns.nowMs() >= dueAt))
       })
       if (this.safeUntil <= this.uploaded) {
@@ -240,11 +246,11 @@ export class Archiver {
 
   // Snapshots -----------------------------------------------------------------------------------------------
 
-  private *takeSnapshots(isTakeover: boolean): Task {
+  private *takeSnapshots(isPressing: boolean): Task {
     const { turns } = this.parts
     const lane = this.lanes.snapshots
     // We wait for the first segment, so that no snapshot is made for a store that does not work.
-    yield* lane.until(() => isTakeover || this.segments > 0)
+    yield* lane.until(() => isPressing || this.segments > 0)
     for (;;) {
       const checkAt = turns.nowMs() + CHECK_MS
       yield* lane.until(() => this.isSnapshotDue() || turns.nowMs() >= checkAt)
@@ -283,7 +289,7 @@ export class Archiver {
     const { server, shard } = this
     const { file, held, replication } = this.parts
     const lane = this.lanes.snapshots
-    yield* lane.until(() => this.lanes.log.problem === '' && file.mayBegin())
+    yield* lane.until(() => this.lanes.log.problem === '' && this.lackBytes === 0 && file.mayBegin())
     const taken = { offset: server.replicationLog.end, mark: undefined as HeldMark | undefined }
     const [keys, db] = [server.keyspace.keys(), replication.streamDb()]
     const upload = `${held.last!.timeMs}.${server.random.hex(8)}`
@@ -296,9 +302,7 @@ export class Archiver {
     const buffer = Buffer.allocUnsafeSlow(Math.min(bytes, PART_BYTES))
     for (let index = 0; index < parts; index++) {
       // The log goes first: it fills a bounded buffer, while the snapshot is safe in its file.
-      yield* lane.until(
-        () => this.safeUntil - this.uploaded < BEHIND_SHARE * server.store.number('backup-buffer-size'),
-      )
+      yield* lane.until(() => this.safeUntil - this.uploaded < BEHIND_SHARE * bufferBytes(server.store))
       const part = yield* file.read(lane, buffer)
       // A request takes ownership of its bytes, so each try gets a copy.
       yield* lane.retrying(() =>
@@ -342,13 +346,15 @@ export class Archiver {
    * fail, because the store may be full.
    */
   private *retain(): Task {
-    const { turns } = this.parts
+    const { disk, turns } = this.parts
     const { logger } = this.server
     const lane = this.lanes.retention
     const limits = (): string => `${retentionOf(this.server)} ${limitsOf(this.server, 'size')}`
-    for (let isSettled = false, retryAt = this.since + STAND_IN_MS, last = limits(); ;) {
+    for (let isSettled = false, retryAt = this.since + STAND_IN_MS, giveWayAt = 0, last = limits(); ;) {
       const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
-      yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed())
+      const mustGiveWay = (): boolean => this.lackBytes > 0 && turns.nowMs() >= giveWayAt
+      yield* lane.until(() => this.isPruneDue || limits() !== last || isOwed() || mustGiveWay())
+      if (disk !== null) yield* disk.measure(lane)
       last = limits()
       this.isPruneDue = isSettled = false
       try {
@@ -362,14 +368,22 @@ export class Archiver {
         this.upkeep = { ...this.upkeep, problem }
       }
       retryAt = turns.nowMs() + PRUNE_RETRY_MS
+      giveWayAt = turns.nowMs() + GIVE_WAY_MS
     }
+  }
+
+  /** A snapshot under way has been given its room. */
+  private get lackBytes(): number {
+    return this.parts.file.isInUse ? 0 : (this.parts.disk?.lackBytes ?? 0)
   }
 
   private situation(): Situation {
     const { store } = this.server
     const { timeMs: nowMs, needsQuorum: isSole, timeline } = this.parts.held.last!
-    const live = [...new Set([this.shard, ...this.parts.peers().map(({ folder }) => folder)])]
-    this.bytesMax = sizeLimit(this.server, live.length)
+    const { disk, peers } = this.parts
+    const live = [...new Set([this.shard, ...(disk === null ? peers() : []).map(({ folder }) => folder)])]
+    const freeBytes = disk?.freeBytes ?? this.server.parts.world.process().resources?.backupDisk?.free
+    this.bytesMax = sizeLimit(this.server, live.length, freeBytes)
     return {
       nowMs,
       retentionMs: 1000 * retentionOf(this.server),
@@ -377,7 +391,9 @@ export class Archiver {
       bytesMax: this.bytesMax,
       // The log may make the next snapshot larger by its own size.
       growthBytes: 2 * this.logBytesMax + (this.snapshot?.bytes ?? 0),
-      isSole,
+      lackBytes: this.lackBytes,
+      isSole: isSole || disk !== null,
+      isOwn: disk !== null,
       timeline,
       currentMs: this.snapshot?.timeMs ?? nowMs,
       live,

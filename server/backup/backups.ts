@@ -8,6 +8,7 @@
  *   archiver.
  * - A *timeline* is one server's period as the primary, like a term in Raft.
  * - A *folder* is the directory of one shard in the store.
+ * - With `backup-to local` the store is each server's own disk, so every server is an archiver (`copies.ts`).
  *
  * This file is what every server does ten times a second. `marker.ts` has the part of the primary.
  */
@@ -15,7 +16,7 @@
 import type { Files } from '../../shared/ports/files.ts'
 import type { Process } from '../../shared/ports/process.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
-import { encodeRequest } from '../../shared/resp/request.ts'
+import { LOCAL } from '../config/directives/backup.ts'
 import type { Server } from '../engine/server.ts'
 import type { Note, Progress, Restore } from '../log/backup-notes.ts'
 import { FileDisk, type FileThreads } from '../persistence/files/file-disk.ts'
@@ -23,18 +24,20 @@ import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ShutdownStep } from '../scheduler/shutdown-step.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
-import { REPORT_MS, reportText } from './appointment.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
+import { BufferBound } from './buffer-bound.ts'
 import { HeldLog } from './held-log.ts'
 import { FolderChoice } from './identity.ts'
 import { Lane } from './lane.ts'
 import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { type LocalBackups, Marker, type MarkerParts } from './marker.ts'
-import { demandedMs } from './reach.ts'
+import { OwnDisk } from './own-disk.ts'
+import { demandedMs, ownRetention } from './reach.ts'
 import type { Peer } from './registration.ts'
+import { isExactCopy, isFitToArchive, Reporter } from './reporter.ts'
 import { claimant } from './slot-claim.ts'
 import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
-import { MEMORY_SHARE, Spool } from './spool.ts'
+import { Spool } from './spool.ts'
 import { type BackupStatus, NO_UPKEEP } from './status.ts'
 import type { StorePort } from './store.ts'
 import { StoredFolder } from './stored-folder.ts'
@@ -45,12 +48,8 @@ const MARK_MS = 100
 /** How long a shutdown waits for the last mark to be committed, and then to be stored. */
 const COMMIT_WAIT_MS = 300
 const SHUTDOWN_WAIT_MS = 2000
-/** A server that does not archive keeps this share of `backup-buffer-size` when that is exceeded. */
-const KEPT_SHARE = 0.75
-/** A burst, such as one large value, may exceed the buffer until it has not shrunk for this long. */
-const BURST_MS = 2000
 
-interface Parts extends Omit<MarkerParts, 'held' | 'folderChoice'> {
+export interface BackupsParts extends Omit<MarkerParts, 'held' | 'folderChoice'> {
   readonly background: Background
 }
 
@@ -67,31 +66,31 @@ export class Backups implements LocalBackups {
   progress: Progress | null = null
   isMarkOutdated = false
   hasMissedMarks = true
-  private readonly parts: Parts & ArchiverParts
+  private parts: BackupsParts & ArchiverParts
   private readonly server: Server
   private readonly held: HeldLog
-  readonly location: string
+  /** Empty while backups are off. */
+  location = ''
+  readonly ownStore: StorePort
+  private readonly disk: OwnDisk
+  private readonly files: Files
+  private readonly reporter: Reporter
   private readonly marker: Marker
   private readonly troubles: Troubles
   /** The store has all writes up to this wall-clock time; 0 if we know of no such time. */
   private restorableMs = 0
   private lastClockMs = 0
-  /**
-   * While the buffer is exceeded: the smallest size of the held log since then, and when it had that size.
-   */
-  private burst: { readonly bytes: number; readonly at: number } | null = null
-  private reported = { text: '', at: 0, replid: '' }
+  private readonly buffer: BufferBound
   /** A shutdown has made its last upload, so no archiver may start again. */
   private isClosed = false
   /** Whether another site is the active one, and when that was last so. */
   private isResting = false
   private restedMs = 0
 
-  constructor(parts: Parts, ports: Ports, store: StorePort) {
+  constructor(parts: BackupsParts, ports: Ports, store: StorePort) {
     const { files, threads, timers } = ports
     const { background, cluster, engine, replication, turns } = parts
     const { server } = engine
-    const to = server.store.path('backup-to')
     const disk = new FileDisk(turns, files, threads, () => server.store.bool('rdb-save-incremental-fsync'))
     removeScratchFiles(server, files)
     this.server = server
@@ -99,6 +98,7 @@ export class Backups implements LocalBackups {
     this.parts = {
       ...parts,
       store,
+      disk: null,
       peers: () => this.peers(),
       siteRole: () => parts.quorum.memberState.site && (this.isResting ? 'left' : 'active'),
       folderChoice: new FolderChoice(server, files, ports.process.hostName, cluster !== null),
@@ -109,8 +109,14 @@ export class Backups implements LocalBackups {
     this.marker = new Marker(this.parts, this)
     this.troubles = new Troubles(server.logger)
     this.name = server.runId.slice(0, 8)
-    this.location = to.startsWith('s3://') ? to : files.resolve(to)
-    server.replicationLog.mode({ exports: server.replicationLog.exports + 1 })
+    this.files = files
+    this.ownStore = store
+    this.disk = new OwnDisk(server, files, turns, store)
+    this.buffer = new BufferBound(server, this.held, turns)
+    this.reporter = new Reporter(this.parts)
+    replication.wiring.onSiteStep = () => this.keepUp()
+    replication.wiring.onNote = (note, end) => this.take(note, end)
+    replication.wiring.onReport = (peer, text) => this.hear(peer, text)
     server.replicationLog.onReset.push(() => {
       this.forget()
       this.hasMissedMarks = true
@@ -119,11 +125,36 @@ export class Backups implements LocalBackups {
     timers.every(MARK_MS, () => turns.outsideScript(this.tick))
   }
 
+  /** Begins a history at the location `to` of `backupLocation`, or ends the backups. */
+  moveTo(to: string, open: () => StorePort): void {
+    const { replicationLog } = this.server
+    const location = to === '' || to === LOCAL || to.startsWith('s3://') ? to : this.files.resolve(to)
+    const isOwn = to === LOCAL || to === ''
+    replicationLog.mode({
+      exports: replicationLog.exports + Number(to !== '') - Number(this.location !== ''),
+    })
+    this.relieve()
+    // If only the way to the store has changed, the next archiver finds its snapshot there, and goes on.
+    if (location !== this.location) this.leaveShard()
+    this.hasMissedMarks ||= to === ''
+    this.troubles.problem = ''
+    this.location = location
+    this.parts = { ...this.parts, store: isOwn ? this.ownStore : open(), disk: isOwn ? this.disk : null }
+  }
+
+  private get isLocal(): boolean {
+    return this.location === LOCAL
+  }
+
+  get lacksRoom(): boolean {
+    return this.isLocal && this.disk.lackBytes > 0 && !this.parts.file.isInUse
+  }
+
   status(): BackupStatus {
     this.followClock()
     const { location, restorableMs, server } = this
     const { gaps, lastGapMs, ofHistory, problem, upkeep } = this.troubles
-    const retentionMs = 1000 * server.store.number('backup-retention')
+    const retentionMs = 1000 * ownRetention(server.store)
     const shard = {
       archiver: this.marker.appointment.replica?.name ?? null,
       restorableMs,
@@ -131,7 +162,8 @@ export class Backups implements LocalBackups {
         0,
         this.nowMs - (restorableMs || (this.marker.tenure?.sinceMs ?? (this.restedMs || server.startedAt))),
       ),
-      timeline: (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || null,
+      timeline:
+        (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || this.copiedTimeline,
       snapshotMs: this.progress?.snapshotMs ?? 0,
       windowMs: upkeep.fromMs === 0 ? null : Math.max(0, this.nowMs - upkeep.fromMs),
       retentionMs,
@@ -140,7 +172,10 @@ export class Backups implements LocalBackups {
     const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
     return {
       location,
-      problem: problem || (leads || this.archiver !== null ? ofHistory : ''),
+      problem:
+        problem ||
+        (this.lacksRoom ? this.disk.problem : '') ||
+        (leads || this.archiver !== null ? ofHistory : ''),
       folder: this.shard ?? null,
       gaps,
       lastGapMs,
@@ -152,8 +187,18 @@ export class Backups implements LocalBackups {
   }
 
   /** A replica has reported on its archiving. */
-  hear(peer: ReplicaPeer, text: string): void {
-    this.marker.appointment.hear(peer, text, this.parts.turns.nowMs())
+  private hear(peer: ReplicaPeer, text: string): void {
+    this.marker[this.isLocal ? 'copies' : 'appointment'].hear(peer, text, this.parts.turns.nowMs())
+  }
+
+  /** The time of the last mark that a replica has in its own history, or 0. */
+  private get copiedMs(): number {
+    return Math.max(0, ...this.marker.copies.times(this.parts.turns.nowMs()))
+  }
+
+  private get copiedTimeline(): string | null {
+    const { tenure } = this.marker
+    return tenure !== null && this.copiedMs > tenure.sinceMs ? tenure.timeline : null
   }
 
   noteFlush(db: number, keys: number): number {
@@ -168,7 +213,7 @@ export class Backups implements LocalBackups {
    * Runs a tick at once when this site stops or begins to be active. Its last write can be restored only with
    * a mark after it, and its first write only with a snapshot before it.
    */
-  keepUp(): void {
+  private keepUp(): void {
     // We force a mark even without new writes. Otherwise the history would end at the last idle mark, up to
     // 12 s ago.
     if (this.marker.tenure !== null) this.marker.tenure.markedAt = -Infinity
@@ -240,19 +285,24 @@ export class Backups implements LocalBackups {
     const isReplica = this.parts.replication.isReplica()
     this.isClosed &&= server.shuttingDown
     if (server.loading || this.isClosed) return
+    const isOwnInUse = this.isLocal && this.archiver !== null
+    if (this.isLocal || this.disk.mayHaveHistory)
+      this.disk.tick(!isOwnInUse ? 'none' : this.parts.file.isInUse ? 'snapshot' : 'log')
+    if (this.location === '') return
     this.followClock()
     this.parts.folderChoice.renew()
     if (server.divergence.command !== null) return this.forget()
     if (this.shard === undefined && this.held.last !== undefined) this.leaveShard()
-    if (this.held.spool.isDamaged) this.giveUp()
-    this.bound()
+    if (this.held.spool.isDamaged || !this.buffer.keep(this.archiver, this.archived)) this.giveUp()
     const hasRested = this.isResting
     if (this.rests()) return
     if (!server.authority.may('archive')) return this.suspend()
     this.observe()
     if (this.marker.mayMark()) this.marker.lead()
     this.obey(hasRested)
-    if (isReplica) this.report()
+    if (isReplica && !this.isLocal) this.reporter.offer(this.name, this.archiver, this.progress)
+    else if (isReplica && (this.archiver?.problem === '' || this.held.last === undefined))
+      this.reporter.tellOfCopy(this.archived)
     this.held.check()
     this.archiver?.check()
   }
@@ -262,10 +312,12 @@ export class Backups implements LocalBackups {
   /**
    * Takes a mark, or the note of a flush or restore, that the log has just got. `end` is the offset after it.
    */
-  take(note: Note, end: number): void {
+  take(logged: Note, end: number): void {
     const { held } = this
-    if (this.rests()) return
-    if (note.kind !== 'mark') return held.addEvent(note)
+    if (this.location === '' || this.rests()) return
+    if (logged.kind !== 'mark') return held.addEvent(logged)
+    // On its own disk each server is the archiver, and has a progress of its own.
+    const note = this.isLocal ? { ...logged, archiver: this.name, progress: this.progress } : logged
     // A server that lags may apply the other site's last marks after its own site has become active. They
     // belong to that site's history, and must not become part of ours.
     if (note.site !== undefined && note.site !== this.server.store.text('deployment-id')) return this.forget()
@@ -339,6 +391,9 @@ export class Backups implements LocalBackups {
       if (worker.problem !== '' || hasAdvanced) this.troubles.complain(worker.problem)
       if (worker.upkeep.fromMs > 0 || worker.upkeep.problem !== '') this.troubles.noteUpkeep(worker.upkeep)
     } else if (this.parts.replication.isReplica()) this.troubles.problem = ''
+    const { copiedMs } = this
+    const isCopied = copiedMs > 0 && copiedMs === held.last?.timeMs && held.isMarked
+    this.restorableMs = Math.max(this.restorableMs, isCopied ? this.nowMs : Math.min(copiedMs, this.nowMs))
     if (this.archived === null) return
     const next = held.markAfter(this.archived)
     if (next !== undefined)
@@ -354,17 +409,23 @@ export class Backups implements LocalBackups {
   /** Starts the archiver if the last mark names this server, and releases the log that no archiver needs. */
   private obey(hasRested: boolean): void {
     const { held, shard } = this
-    if (this.archiver?.shard !== shard) this.relieve()
-    if (
-      this.archiver === null &&
-      (held.last?.archiver === this.name || this.isLeftAlone) &&
-      shard !== undefined
-    ) {
-      this.server.logger.notice(`Backup: this server archives to ${this.location}.`)
-      this.archiver = new Archiver(this.parts, shard, this.progress, hasRested)
+    const isUnfit = this.isLocal && (this.disk.isExhausted || !isExactCopy(this.parts))
+    if (this.archiver?.shard !== shard || isUnfit) this.relieve()
+    const mayBegin = !this.isLocal || (isFitToArchive(this.parts) && this.disk.mayBegin)
+    const isAppointed = held.last?.archiver === this.name || this.isLeftAlone
+    if (this.archiver === null && isAppointed && mayBegin && shard !== undefined) {
+      this.server.logger.notice(
+        `Backup: this server archives to ${this.isLocal ? 'its own disk' : this.location}.`,
+      )
+      this.archiver = new Archiver(this.parts, shard, this.progress, hasRested || this.isLocal)
     }
     const { archiver } = this
     archiver?.tick()
+    if (this.isLocal) {
+      // Nobody else continues this history.
+      if (archiver === null) this.progress = null
+      return held.releaseUntil(this.progress?.offset ?? archiver?.uploaded ?? held.last?.offset ?? -1)
+    }
     // Another archiver would begin at the progress in the last mark, which lags behind our uploads. So we
     // hold the log from there, in case we are appointed again.
     const announced = held.last?.progress?.offset
@@ -392,41 +453,12 @@ export class Backups implements LocalBackups {
     this.archiver = null
   }
 
-  /**
-   * Keeps the held log within `backup-buffer-size`, in three steps.
-   * - An archiver drops what it has uploaded, and holds only because no mark has announced that yet. On a
-   *   replica that lags, that can be much.
-   * - Log that continues a stored or running snapshot moves to the spool on disk.
-   * - If that does not help, the log is given up. Unless another server holds it, the backups then have a
-   *   gap.
-   */
-  private bound(): void {
-    const { archiver, held } = this
-    const { logger, replicationLog, store } = this.server
-    const bytesMax = store.number('backup-buffer-size')
-    const now = this.parts.turns.nowMs()
-    const isNeeded = archiver ? archiver.progress !== null || archiver.isSnapshotting : this.archived !== null
-    const isCrowded = (): boolean => held.bytes > MEMORY_SHARE * bytesMax
-    if (isCrowded() && archiver !== null) held.releaseUntil(archiver.uploaded)
-    if (isCrowded() && isNeeded) held.spool.spill(isCrowded)
-    if (held.bytes <= bytesMax) this.burst = null
-    else if (held.bytes < (this.burst?.bytes ?? Infinity)) this.burst = { bytes: held.bytes, at: now }
-    const { isWriting, problem } = held.spool
-    if (this.burst === null || (isWriting && problem === '' && now - this.burst.at < BURST_MS)) return
-    this.burst = null
-    const why = problem || 'The spool does not keep up'
-    if (isNeeded) logger.warning(`Backup: more than backup-buffer-size waits here, and is given up. ${why}.`)
-    if (archiver === null)
-      held.releaseUntil(held.markAfter(replicationLog.end - KEPT_SHARE * bytesMax)?.offset ?? -1)
-    if (held.bytes > bytesMax) this.giveUp()
-  }
-
   private giveUp(): void {
     this.relieve()
     this.held.giveUp()
   }
 
-  /** After CLUSTER RESET. The node's next shard begins a history, and does not break off this one. */
+  /** After CLUSTER RESET, or for another store. What follows begins a history, and does not break off this one. */
   private leaveShard(): void {
     this.forget()
     this.troubles.lastGapMs = 0
@@ -446,29 +478,5 @@ export class Backups implements LocalBackups {
     this.progress = null
     this.restorableMs = 0
     this.troubles.history = 'unknown'
-  }
-
-  // A replica -----------------------------------------------------------------------------------------------
-
-  /**
-   * Reports to the primary, which thereby learns that this replica can archive. A replica stays silent if its
-   * data may differ from the primary's, by local writes, evictions or skipped keys. With quorum writes it
-   * also stays silent unless it is told the commit offset, since only committed log may be uploaded.
-   */
-  private report(): void {
-    const { archiver, held, name, server } = this
-    const { replication, turns } = this.parts
-    const isCopy = server.store.bool('replica-read-only') && server.store.bool('replica-ignore-maxmemory')
-    if (!isCopy || server.skippedKeys > 0 || held.last === undefined || !replication.linkUp()) return
-    if (held.last.needsQuorum && !server.confirmation.commit.isEnforced) return
-    // We report only the problem of the running archiver. `troubles.problem` lasts until there is progress,
-    // and the primary could dismiss us for it before our first snapshot is stored.
-    const { uploaded = -1, progress = this.progress, problem = '', upkeep = NO_UPKEEP } = archiver ?? {}
-    const text = reportText({ name, heldFrom: held.offset, uploaded, progress, problem, upkeep })
-    const { id: replid } = replication.history
-    const isKnown = text === this.reported.text && replid === this.reported.replid
-    if (isKnown && turns.nowMs() - this.reported.at < REPORT_MS) return
-    this.reported = { text, at: turns.nowMs(), replid }
-    replication.link.send(encodeRequest(['REPLCONF', 'ACK', text]))
   }
 }

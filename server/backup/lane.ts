@@ -6,6 +6,7 @@ import { faultOfRead } from '../../shared/disk/checked-text.ts'
 import type { FileError, OpenFile } from '../../shared/ports/files.ts'
 import { type Task, waitFor } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
+import type { Listing } from './ownership.ts'
 import { StoreError, type StorePort, type StoreResults, type Verb } from './store.ts'
 
 const RETRY_MIN_MS = 100
@@ -55,6 +56,13 @@ export class Lane {
     const result = yield* this.wait<StoreResults[V] | StoreError>(done => this.store(verb, name, bytes, done))
     if (result instanceof StoreError) throw result
     return result
+  }
+
+  /** @throws StoreError */
+  *follow<T>(listing: Listing<T>): Task<T> {
+    let step = listing.next()
+    while (!step.done) step = listing.next(yield* this.ask('list', step.value))
+    return step.value
   }
 
   /**

@@ -11,6 +11,7 @@ import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from
 import type { Quorum } from '../quorum/quorum.ts'
 import { Appointment, LAG_MAX_MS, SILENCE_MS } from './appointment.ts'
 import type { Archiver, ArchiverParts } from './archiver.ts'
+import { Copies } from './copies.ts'
 import type { HeldLog } from './held-log.ts'
 import { IDLE_MARK_MS, UNSHARDED } from './layout.ts'
 import { OwnConfig } from './own-config.ts'
@@ -40,6 +41,8 @@ export interface LocalBackups {
   /** This server has seen no mark since its start or its last full sync, so its replicas may know more. */
   readonly hasMissedMarks: boolean
   readonly archived: number | null
+  /** Whether this server cannot keep the history on its own disk that it is meant to. */
+  readonly lacksRoom: boolean
   /** The last mark is older than this process. After a restart of all, nobody holds its log any more. */
   readonly isMarkOutdated: boolean
   take(mark: Mark, end: number): void
@@ -57,6 +60,7 @@ const FIRST_REPORT_MS = 300
 
 export class Marker {
   readonly appointment: Appointment
+  readonly copies: Copies
   /** Our present period as the primary; null until we may log a mark. */
   tenure: {
     readonly timeline: string
@@ -81,6 +85,7 @@ export class Marker {
     this.held = parts.held
     this.ownConfig = new OwnConfig(this.server)
     this.appointment = new Appointment(parts.replication.primary.peers)
+    this.copies = new Copies(parts.replication.primary.peers)
   }
 
   private get nowMs(): number {
@@ -152,8 +157,9 @@ export class Marker {
     const chosen = appointment.report?.name ?? (defers ? held.last?.archiver : undefined) ?? name
     // A new history needs marks even without writes: its first segment and its first snapshot each end at
     // one.
-    const isFailing = Boolean((appointment.report ?? archiver)?.problem)
-    const isAwaited = (progress === null || !held.last?.progress) && !isFailing
+    const isFailing = Boolean((appointment.report ?? archiver)?.problem) || this.local.lacksRoom
+    const isAwaited =
+      ((progress === null || !held.last?.progress) && !isFailing) || this.copies.times(now).includes(0)
     const isOld = now - this.tenure.markedAt >= IDLE_MARK_MS || held.inertSinceMark >= INERT_BYTES_MAX
     const isDue = !held.isMarked || held.last!.archiver !== chosen || isOld
     if (!isDue && !isAwaited) return

@@ -62,6 +62,8 @@ export interface Situation extends Limits {
   readonly timeline: string
   /** The folders of all present shards; only the shard's ID where its suffix is not known. */
   readonly live: readonly string[]
+  /** The store is on this server's own disk, so nobody else writes to it or needs anything in it. */
+  readonly isOwn?: boolean
 }
 
 interface Predecessor extends Deployment {
@@ -101,7 +103,7 @@ export class Pruning {
   /** Returns what is left of the history; null if a failover is too recent to prune safely. */
   *run(): Task<Window | null> {
     const { now, own } = this
-    if (!(yield* this.isAlone())) return null
+    if (!now.isOwn && !(yield* this.isAlone())) return null
     // After a clock was set back, the present may lie in a hole.
     const facts = (yield* own.facts()).filter(fact => fact.kind !== 'hole' || fact.timeMs <= now.currentMs)
     const spans = spansOf(yield* own.snapshots(), facts)
@@ -254,10 +256,16 @@ export class Pruning {
     const ours = ownerOf(this.own.name, all)
     if (ours === undefined) return []
     const lineage = lineageOf(ours, all)
+    const others = all.flatMap(({ folders }) => folders).filter(({ name }) => name !== this.own.name)
+    if (now.lackBytes) {
+      yield* this.erase(others)
+      return []
+    }
     const nowMs = trustedNow(spans, now, ours.beganMs)
     const hasExpired = ({ name, endMs }: Folder): boolean =>
       endMs < nowMs - now.retentionMs && !now.live.includes(shardOf(name))
-    yield* this.erase(ours.folders.filter(hasExpired))
+    const strays = now.isOwn ? all.filter(each => !lineage.includes(each)) : []
+    yield* this.erase([ours, ...strays].flatMap(({ folders }) => folders).filter(hasExpired))
     const isOver = (ended: Deployment, sinceMs: number): boolean =>
       nowMs - sinceMs > Math.max(now.retentionMs, retentionMsOf(ended), SILENCE_MS)
     const branchesOf = (origin: Deployment): Deployment[] =>
@@ -338,10 +346,7 @@ export class Pruning {
     }
   }
 
-  private *deployments(): Task<Deployment[]> {
-    const listing = readDeployments(this.now.live)
-    let step = listing.next()
-    while (!step.done) step = listing.next(yield* this.lane.ask('list', step.value))
-    return step.value
+  private deployments(): Task<Deployment[]> {
+    return this.lane.follow(readDeployments(this.now.live))
   }
 }

@@ -61,6 +61,11 @@ export class SnapshotFile implements Walker {
     this.wake = background.add({ slice: us => this.image?.slice(us) ?? false })
   }
 
+  /** Whether the file takes room on the disk. */
+  get isInUse(): boolean {
+    return this.image !== null || this.file !== null
+  }
+
   /** Takes a place in the queue of snapshots. */
   mayBegin(): boolean {
     const { loading, shuttingDown } = this.server

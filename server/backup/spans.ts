@@ -30,6 +30,8 @@ export interface Limits {
   readonly bytesMax: number
   /** What the archiver may add before it prunes again. It counts against `bytesMax`. */
   readonly growthBytes: number
+  /** So much must be deleted for the data files on the same disk, even if that takes undo points. */
+  readonly lackBytes?: number
   /** The time of the snapshot that the archiver's log follows, or now. */
   readonly currentMs: number
   /** True with quorum writes, where no second primary can archive beside us. */
@@ -112,7 +114,7 @@ export function addWithin<T extends { readonly bytes: number }>(
 }
 
 export function plan(spans: readonly Span[], events: Events, limits: Limits): Plan {
-  const { bytesMax, currentMs, growthBytes, intervalMs, isSole, nowMs, retentionMs } = limits
+  const { bytesMax, currentMs, growthBytes, intervalMs, isSole, lackBytes = 0, nowMs, retentionMs } = limits
   if (spans.length < SPANS_MIN) return { kept: spans, abandoned: [] }
   const cutoffMs = trustedNow(spans, limits) - retentionMs
   // Without quorum writes, the last snapshot before the cutoff may come from a server that was a second
@@ -121,11 +123,12 @@ export function plan(spans: readonly Span[], events: Events, limits: Limits): Pl
   const young = spans.filter(({ untilMs }) => untilMs > cutoffMs - (isSole ? 0 : intervalMs))
   // Spans that a wrong clock has dated in the future are kept, but do not count against the size limit.
   const window = young.filter(({ fromMs }) => fromMs <= nowMs).reverse()
-  const isInUse = (span: Span, at: number): boolean => at < SPANS_MIN || span.fromMs >= currentMs
   const { greatest, urgent, others, restarts } = undoPoints(spans, events, cutoffMs, isSole)
-  // No limit deletes these: it would make the mistake final for which the backups are there.
-  const kept = new Set([...window.filter(isInUse), ...greatest])
-  const room = bytesMax > 0 ? bytesMax - growthBytes : Infinity
+  const kept = new Set(window.filter(({ fromMs }, at) => at === 0 || fromMs >= currentMs))
+  const onDisk = bytesOf(spans) - lackBytes
+  // No limit but the disk deletes these: it would make the mistake final for which the backups are there.
+  addWithin(kept, [...greatest, ...window.slice(0, SPANS_MIN)], onDisk)
+  const room = Math.min(onDisk, bytesMax > 0 ? bytesMax - growthBytes : Infinity)
   const widen = (bytes: number): void => {
     for (const span of window) {
       addWithin(kept, [span], bytes)

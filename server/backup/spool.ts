@@ -11,6 +11,7 @@ import type { CommandLog, LogReader } from '../log/command-log.ts'
 import { WRONG_SUM } from '../persistence/files/compare-file.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import type { Lane } from './lane.ts'
+import { bufferBytes } from './reach.ts'
 import { damagedScratch, scratchName } from './snapshot-file.ts'
 
 /** Shares of `backup-buffer-size`: what stays in memory, and what is written at once. */
@@ -150,10 +151,7 @@ export class Spool implements LogReader {
   }
 
   private *writePieces(isDue: () => boolean): Task {
-    const length = Math.min(
-      PIECE_BYTES_MAX,
-      Math.floor(PIECE_SHARE * this.server.store.number('backup-buffer-size')),
-    )
+    const length = Math.min(PIECE_BYTES_MAX, Math.floor(PIECE_SHARE * bufferBytes(this.server.store)))
     this.isWriting = true
     try {
       for (let bytes: Uint8Array | undefined; isDue() && this.memoryBytes >= length;) {

@@ -8,7 +8,6 @@ import { fromUtf8, utf8 } from '../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
 import { failureOf } from '../../shared/disk/attempt.ts'
 import type { Files } from '../../shared/ports/files.ts'
-import type { Backups } from '../backup/backups.ts'
 import { allCommands } from '../commands/all.ts'
 import { createServerConfig } from '../config/server-config.ts'
 import type { Settings } from '../config/settings.ts'
@@ -27,9 +26,7 @@ export interface NodeConfig {
   readonly chunkMib?: number
   /** Needed for `cluster-enabled`, and not used without. */
   readonly clusterCode?: ClusterCode
-  /** The same for `backup-to`. */
-  readonly backupCode?: { readonly Backups: typeof Backups } | undefined
-  /** And for `shared-config`. */
+  /** The same for `shared-config`. */
   readonly sharingCode?: { readonly Sharing: typeof Sharing } | undefined
 }
 

@@ -3,6 +3,7 @@
  * `server/boot.ts` passes those of the system, `offline-node.ts` ones that lead nowhere.
  */
 
+import type { ConfigStore } from '../../shared/config/store.ts'
 import type { JournalHost } from '../../shared/journal/keeper/ports.ts'
 import type { Clock } from '../../shared/ports/clock.ts'
 import type { Files, OpenFile } from '../../shared/ports/files.ts'
@@ -13,6 +14,7 @@ import type { Process } from '../../shared/ports/process.ts'
 import type { Random } from '../../shared/ports/random.ts'
 import type { Timers } from '../../shared/ports/timers.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
+import type { Backups } from '../backup/backups.ts'
 import type { StorePort } from '../backup/store.ts'
 import type { beginCommandFile } from '../persistence/commands/command-file.ts'
 import type { FileThreads } from '../persistence/files/file-disk.ts'
@@ -50,10 +52,22 @@ export interface NodePorts {
   readonly threads: Threads | null
   /** Without it, nobody learns that this server is busy. */
   readonly watchdog?: WatchdogPort
-  /** Where `backup-to` leads; without it there are no backups. */
-  readonly backupStore?: StorePort | undefined
+  /** Called when the configuration asks for backups; without it there are none. */
+  readonly backups?: (() => BackupPort) | undefined
   /** Called at the start if the configuration asks for a journal; without it there is none. */
   readonly journal?: (() => JournalPort) | undefined
+}
+
+export interface BackupPort {
+  readonly Backups: typeof Backups
+  /** The store that the directives name, and the history on this server's disk. */
+  storeOf(config: ConfigStore): StorePort
+  ownStore(): StorePort
+  /**
+   * Why `storeOf` cannot be used, or null.
+   * @param mustExist a directory is not made, so that no request chooses where directories appear
+   */
+  refusalOf(config: ConfigStore, mustExist: boolean): string | null
 }
 
 export interface JournalPort extends JournalHost {

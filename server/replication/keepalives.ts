@@ -10,7 +10,7 @@ export const PING = latin1Bytes('*1\r\n$4\r\nPING\r\n')
 export const GETACK = latin1Bytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n')
 
 const KEEPALIVES = /^(?:\*1\r\n\$4\r\nPING\r\n|\*3\r\n\$8\r\nREPLCONF\r\n\$6\r\nGETACK\r\n\$1\r\n\*\r\n)*$/i
-const MARKS = /\*2\r\n\$4\r\nPING\r\n\$\d+\r\nholdfast-(?:backup mark [\w ]+|verify [ -~]+)\r\n/g
+const MARKS = /\*2\r\n\$4\r\nPING\r\n\$\d+\r\nholdfast-(?:backup mark|verify) [ -~]+\r\n/g
 /** More bytes than this are assumed to contain data; they correspond to half a day of PINGs. */
 const TAIL_MAX = 64 * 1024
 

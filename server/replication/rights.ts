@@ -4,10 +4,13 @@
  *
  * Departs from Redis, where every connection that reads the stream is a replica.
  */
+
+import { EVERY_DATABASE } from '../../shared/acl/database-rules.ts'
 import { hasSentinelRights } from '../../shared/acl/sentinel-rights.ts'
 import type { User } from '../../shared/acl/user.ts'
 import { DEFAULT_USER } from '../../shared/acl/users.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
+import type { Args } from '../../shared/resp/args.ts'
 import type { Server } from '../engine/server.ts'
 import { shown } from './handshake.ts'
 
@@ -43,6 +46,12 @@ export function mayChangeRole(server: Server, client: Client): boolean {
 /** Whether it may learn anything about the bytes of the log. */
 export function mayReadLog(server: Server, client: Client): boolean {
   return userIs(server, client, user => user.mayRun('psync'))
+}
+
+/** Whether the running request may read the backups or say where they go. They have all keys there ever were. */
+export function mayHandleBackups(server: Server, client: Client, args: Args): boolean {
+  const readsAll = (user: User): boolean => user.readsAllKeys(client.lastCommand!, args, EVERY_DATABASE)
+  return mayReadLog(server, client) && userIs(server, client, readsAll)
 }
 
 /** Whether it may announce an address, to which sentinels and FAILOVER then log in, and counts for WAIT. */

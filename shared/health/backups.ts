@@ -19,6 +19,11 @@ export interface BackupRow {
   readonly windowSeconds: number | null
 }
 
+/** The store of a `backup_location`. A history on the servers' own disks needs no agreement, and is none. */
+export function storeIn(location: string | undefined): string | undefined {
+  return location === 'local' ? undefined : location
+}
+
 export function backupRow(info: Fields): BackupRow {
   const ageSeconds = info.backup_restorable_time_ms === '0' ? null : Number(info.backup_age_seconds)
   const windowSeconds = info.backup_window_seconds === undefined ? null : Number(info.backup_window_seconds)

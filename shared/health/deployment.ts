@@ -4,6 +4,7 @@ import { authorityOf } from '../replication/authority.ts'
 import { IF_GONE, RELOCATE, relocateTo } from '../replication/remedies.ts'
 import { hasOwnPrimary } from '../replication/sites.ts'
 import { BY_REPAIR } from '../replication/verification.ts'
+import { storeIn } from './backups.ts'
 import { ofWaitingSentinel, withoutBystanders } from './bystanders.ts'
 import { describeSkew, skewBetween } from './clocks.ts'
 import { type Fields, hasFlag, isOurs } from './fields.ts'
@@ -169,7 +170,7 @@ export function* ofReplica(
     yield* ofLink(where, info, row, primary)
     const skew = skewBetween(info, ofPrimary)
     if (skew !== 0) yield problem('clock-skew', where, describeSkew(where, primary.where, skew))
-    const [own, wanted] = [info, ofPrimary].map(each => each?.backup_location ?? 'none')
+    const [own, wanted] = [info, ofPrimary].map(each => storeIn(each?.backup_location) ?? 'none')
     if (
       ofPrimary !== null &&
       isOurs(info) &&

@@ -1,5 +1,5 @@
 /** Continuous backups in `status`. */
-import type { BackupRow } from '../../../shared/health/backups.ts'
+import { type BackupRow, storeIn } from '../../../shared/health/backups.ts'
 import { roughly } from '../../../shared/health/words.ts'
 
 export function describeBackup(row: BackupRow | undefined): string[] {
@@ -8,5 +8,6 @@ export function describeBackup(row: BackupRow | undefined): string[] {
   const back = windowSeconds === null ? '' : `; undo reaches ${roughly(windowSeconds)} back`
   const state =
     ageSeconds === null ? 'waiting for a snapshot' : `restorable up to ${ageSeconds.toFixed(1)} s ago${back}`
+  if (storeIn(location) === undefined) return [`history on the servers' own disks: ${state}`]
   return [`backups in ${location}, by ${archiver === 'self' ? 'the primary' : archiver}: ${state}`]
 }

@@ -11,7 +11,7 @@ import type { BackupsFlags } from './flags.ts'
 import { flushText } from './moment.ts'
 import { Undecided } from './owners.ts'
 import type { ShardHistory } from './shard-history.ts'
-import { type Source, withSource } from './source.ts'
+import { placeText, type Source, withSource } from './source.ts'
 import { writeMoment } from './write-moment.ts'
 
 /** Of the snapshots, the flushes and the restores, without --json. */
@@ -95,7 +95,7 @@ async function listOne(source: Source, flags: BackupsFlags): Promise<number> {
   if ((flags.from ?? flags.history) === undefined && shards.some(({ flushes }) => flushes.length > 0))
     lines.push('', spelled('"holdfast restore --before-flush" undoes the last flush.'))
   if (flags.json) printJson({ location, history: id, shards, others })
-  else print(`Backups in ${location}`, ...lines)
+  else print(`Backups ${placeText(location)}`, ...lines)
   if (lag ?? problem) warn(lag ?? problem!)
   return shards.some(({ damage }) => damage.length > 0) ? exitCodes.problems : exitCodes.ok
 }

@@ -42,7 +42,7 @@ export function flagsText(flags: StoreFlags, ...names: Exclude<keyof StoreFlags,
 export function addStoreFlags(command: Command): Command {
   return command
     .optionsGroup('Backups:')
-    .option('--from <location>', "a directory or s3://bucket/prefix (default: the target's backup-to)")
+    .option('--from <location>', "a directory, s3://bucket/prefix or local (default: the target's backup-to)")
     .option('--history <id>', "which to take where several deployments have archived (default: the target's)")
     .addOption(new Option('--s3-endpoint <url>', 'the URL of the store').env('HOLDFAST_BACKUP_S3_ENDPOINT'))
     .addOption(new Option('--s3-region <name>', 'the region of the bucket').env('HOLDFAST_BACKUP_S3_REGION'))

@@ -147,7 +147,9 @@ export class ShardHistory {
   async hasGapAfter(timeMs: number): Promise<boolean> {
     await this.listAround(timeMs)
     await this.list(this.hours.filter(hour => hour > timeMs))
-    if (this.facts.some(fact => fact.kind === 'start' && fact.timeMs > timeMs)) return true
+    // Where each server keeps a history, the log of another may lead to the start of one.
+    const isBreak = (fact: Fact): boolean => fact.kind === 'start' && !this.timelines.hasMarkAt(fact.timeMs)
+    if (this.facts.some(fact => fact.timeMs > timeMs && isBreak(fact))) return true
     const isAfterGap = ({ isFirst, firstMs }: Segment): boolean =>
       isFirst && this.facts.some(fact => fact.kind === 'gap' && Math.abs(firstMs - fact.timeMs) <= QUIET_MS)
     return this.timelines.headsAfter(timeMs).some(head => !bordersOn(head, this.holes) && !isAfterGap(head))

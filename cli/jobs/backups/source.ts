@@ -5,7 +5,7 @@ import { parseState, STATE_FILE } from '../../../server/backup/identity.ts'
 import { UNSHARDED } from '../../../server/backup/layout.ts'
 import { StoreError } from '../../../server/backup/store.ts'
 import type { Term } from '../../../server/backup/terms.ts'
-import { DEFAULT_REGION } from '../../../server/config/directives/backup.ts'
+import { AUTO, DEFAULT_REGION, LOCAL, LOCAL_DIRECTORY } from '../../../server/config/directives/backup.ts'
 import type { StoreOptions } from '../../../server/io/backup/object-store.ts'
 import { parsePairs } from '../../../shared/health/fields.ts'
 import { readChecked } from '../../../shared/io/disk/checked-files.ts'
@@ -19,7 +19,9 @@ import { primariesWith } from '../cluster/primaries.ts'
 import { catchUp } from './catch-up.ts'
 import { locateEntry } from './entry.ts'
 import { flagsText, type MomentFlags, type StoreFlags } from './flags.ts'
+import type { StoreReader } from './joined-folders.ts'
 import { type History, Owners } from './owners.ts'
+import { type Holder, ServerDisks } from './server-disks.ts'
 import { ShardHistory } from './shard-history.ts'
 import { openForTool, storeOptions } from './store-access.ts'
 import {
@@ -69,8 +71,15 @@ interface Told extends Partial<StoreOptions>, Pick<Source, 'lag' | 'completeMs' 
   readonly site?: SiteTerms | undefined
   /** That of one of its shards. */
   readonly folder?: string | undefined
+  /** All servers, any of which may have a history on its disk. */
+  readonly servers?: readonly Holder[]
   /** What each primary has archived last. */
   readonly heads?: readonly { readonly timeline: string; readonly timeMs: number }[]
+}
+
+/** Such as `in /mnt/backups`. */
+export function placeText(location: string): string {
+  return location === LOCAL ? "on the servers' own disks" : `in ${location}`
 }
 
 /** Runs `work`, in which an error of the store is a Mistake. */
@@ -80,14 +89,19 @@ export async function withSource<T>(
   work: (source: Source) => Promise<T>,
   recipient?: Archiving,
 ): Promise<T> {
-  const asked = flags.from ? null : target()
+  const asked = flags.from && flags.from !== LOCAL ? null : target()
   const active = asked && (await askOrLook(asked))
-  const told: Told = active ? inTerm(active, flags, recipient) : { location: flags.from!, lag: null }
+  let told: Told = active ? inTerm(active, flags, recipient) : { location: flags.from!, lag: null }
+  // The servers may still have the history from before they got a store.
+  if (flags.from === LOCAL && told.location !== LOCAL)
+    told = { location: LOCAL, folder: told.folder, lag: null }
   const isOurs = asked?.appliance !== undefined || (asked?.inPod ?? 'outside') !== 'outside'
-  const open = (location: string) =>
-    openForTool(storeOptions(flags, { ...told, location }, isOurs), flags.quiet)
+  const open = (location: string): StoreReader & Disposable =>
+    location === LOCAL
+      ? new ServerDisks(active!.servers ?? [])
+      : openForTool(storeOptions(flags, { ...told, location }, isOurs), flags.quiet)
   const { location } = told
-  if (!/^\w+:\//.test(location) && !existsSync(location))
+  if (location === LOCAL ? told.isOfOtherSite : !/^\w+:\//.test(location) && !existsSync(location))
     throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)
   try {
     using store = open(location)
@@ -111,11 +125,13 @@ export async function withSource<T>(
       for (const history of histories) history.isSucceeded = isSucceeded(history, deployment.site)
     if (chosen === undefined || histories.length === 0)
       throw new Mistake(
-        lackIn(told) ?? `There are no backups in ${location}; name the place that backup-to names.`,
+        lackIn(told) ?? `There are no backups ${placeText(location)}; name the place that backup-to names.`,
       )
     for (const { timeline, timeMs } of flags.timeline === undefined ? heads : []) {
       if (await prefer(histories, timeline, timeMs)) continue
-      throw new Mistake(`Seen from here, ${location} lacks what the target has archived last; see --from.`)
+      throw new Mistake(
+        `Seen from here, the backups ${placeText(location)} lack what the target has archived last; see --from.`,
+      )
     }
     if (isOfOtherSite && !flags.quiet)
       warn(`The other site was active then; reading its backups in ${location}.`)
@@ -132,10 +148,7 @@ export async function withSource<T>(
   }
 }
 
-function turnsOf(
-  active: Told,
-  open: (location: string) => ReturnType<typeof openForTool>,
-): Source['turnsSince'] {
+function turnsOf(active: Told, open: (location: string) => StoreReader & Disposable): Source['turnsSince'] {
   return async function* (history, timeMs) {
     using stores = new DisposableStack()
     const historyOf = async ({ folder, location }: Term): Promise<ShardHistory | undefined> => {
@@ -171,6 +184,11 @@ function inTerm(told: Told, flags: StoreFlags & MomentFlags, recipient?: Archivi
 /** Why there are no backups, if the deployment has told. */
 function lackIn({ folder, isOfOtherSite, lag, location }: Told): string | null {
   if (!isOfOtherSite) return lag
+  if (location === LOCAL)
+    return (
+      'The other site was active then, and has that history on its servers\' disks. Aim "holdfast backups ' +
+      `export" at it with --history ${folder}, and restore the file here.`
+    )
   return (
     `The other site was active then, and its backups in ${location} are not found from here. Repeat this ` +
     `on one of its machines, or add --from <its store or a copy> --history ${folder}.`
@@ -220,12 +238,17 @@ async function askOrLook(target: Target): Promise<Told> {
   if (located instanceof Mistake) throw new Mistake(`${located.message} Or name the backups with --from.`)
   const info = await Session.with(located.address, 'server', target, session => session.info('cluster'))
   const primaries = info.isCluster ? await primariesWith(located.address, target) : [{ ...located, target }]
-  const all = await Promise.all(primaries.map(each => Session.with(each.address, 'server', each.target, ask)))
+  const all = await Promise.all(
+    primaries.map(each =>
+      Session.with(each.address, 'server', each.target, session => ask(session, each.target)),
+    ),
+  )
   return {
     ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
     problem: all.find(({ problem }) => problem !== undefined)?.problem,
     completeMs: Math.min(...all.map(({ completeMs = LATEST }) => completeMs)),
     heads: all.flatMap(({ heads = [] }) => heads),
+    servers: all.flatMap(({ servers = [] }) => servers),
   }
 }
 
@@ -234,7 +257,7 @@ function folderIn(directory: string): string | undefined {
 }
 
 /** A server on another machine does not get to name our files of secrets. */
-async function ask(session: Session): Promise<Told> {
+async function ask(session: Session, target: Target): Promise<Told> {
   const { location } = (await session.info('persistence')).backup ?? {}
   if (location === undefined)
     throw new Mistake(`${session.where} has no backup-to, and so no backups; name others with --from.`)
@@ -255,14 +278,19 @@ async function ask(session: Session): Promise<Told> {
     completeMs: (lag !== null && restorableMs) || undefined,
     site: await askTerms(session, info),
     folder: info.backup?.folder ?? UNSHARDED,
+    servers: [...info.replicas.filter(({ isOnline }) => isOnline), session.address].map(address => ({
+      address,
+      target,
+    })),
     heads: timeline === undefined ? [] : [{ timeline, timeMs: restorableMs }],
   }
 }
 
 function optionsIn(directive: (name: string) => string, directory: string): StoreOptions {
   const place = (value: string): string => (/^(s3:|$)/.test(value) ? value : resolve(directory, value))
+  const to = directive('backup-to')
   return {
-    location: place(directive('backup-to')),
+    location: place(to === LOCAL || to === AUTO ? LOCAL_DIRECTORY : to),
     endpoint: directive('backup-s3-endpoint'),
     region: directive('backup-s3-region') || DEFAULT_REGION,
     addressing: directive('backup-s3-addressing'),

@@ -28,6 +28,12 @@ export class Timelines {
       )
   }
 
+  /** Its earliest segment. Among the histories of several servers, that need not be the first to end. */
+  private firstOf(timeline: string): Segment | undefined {
+    const segments = this.of(timeline)
+    return segments.find(({ parent }) => parent !== timeline) ?? segments[0]
+  }
+
   of(timeline: string): readonly Segment[] {
     return this.timelines.get(timeline) ?? []
   }
@@ -45,6 +51,12 @@ export class Timelines {
     return segments[low]
   }
 
+  /** Whether the log leads to a mark of that time. */
+  hasMarkAt(timeMs: number): boolean {
+    const has = ({ firstMs, lastMs }: Segment): boolean => firstMs <= timeMs && timeMs <= lastMs
+    return this.timelines.values().some(segments => segments.some(has))
+  }
+
   /** The segments that go on after this one, at once or after a gap. */
   after({ timeline, end }: Segment): Segment[] {
     const later = [...this.timelines.values()].flat()
@@ -60,7 +72,7 @@ export class Timelines {
     const youngestFirst = this.youngestFirst()
     const reach = new Map(this.preferred.map(timeline => [timeline, CERTAIN]))
     for (const segments of youngestFirst) {
-      const { timeline, parent } = segments[0]!
+      const { timeline, parent } = this.firstOf(segments[0]!.timeline)!
       const untilMs = Math.max(reach.get(timeline) ?? 0, segments.at(-1)!.lastMs)
       for (const each of [timeline, parent]) reach.set(each, Math.max(reach.get(each) ?? 0, untilMs))
     }
@@ -88,7 +100,7 @@ export class Timelines {
   private youngestFirst(): Segment[][] {
     const began = new Map<string, number>()
     const beganMs = (timeline: string): number => {
-      const first = this.of(timeline)[0]
+      const first = this.firstOf(timeline)
       if (first === undefined) return 0
       if (!began.has(timeline)) {
         // We set it before the recursion, because a segment may have its own timeline as the parent.
@@ -108,15 +120,15 @@ export class Timelines {
 
   /** Whether that was written beside a preferred timeline or its ancestor, by another primary. */
   isRivals({ timeline, timeMs, offset }: Pick<StoredSnapshot, 'timeline' | 'timeMs' | 'offset'>): boolean {
-    const covers = ([first]: readonly Segment[]): boolean =>
+    const covers = (first: Segment | undefined): boolean =>
       first !== undefined &&
       first.firstMs + OVERLAP_MS < timeMs &&
       !(first.parent === timeline && offset < first.start)
     // It ends before that timeline, whose own ancestors are no rivals.
     const lineage = new Set(this.preferred.includes(timeline) ? [] : this.preferred)
     for (const each of lineage) {
-      if (covers(this.of(each))) return true
-      const parent = this.of(each)[0]?.parent
+      if (covers(this.firstOf(each))) return true
+      const parent = this.firstOf(each)?.parent
       if (parent !== undefined && parent !== timeline) lineage.add(parent)
     }
     return false
@@ -148,8 +160,15 @@ export class Timelines {
       if (period !== undefined) period.untilMs = Math.max(period.untilMs, segment.lastMs)
       periodOf.set(segment, period)
     }
-    const periods = [...new Set(periodOf.values())].filter(period => period !== undefined)
-    return { periods: periods.sort((a, b) => a.fromMs - b.fromMs), orphans }
+    const all = [...new Set(periodOf.values())].filter(period => period !== undefined)
+    const periods: Period[] = []
+    // The histories of several servers overlap.
+    for (const period of all.sort((a, b) => a.fromMs - b.fromMs)) {
+      const last = periods.at(-1)
+      if (last === undefined || last.untilMs < period.fromMs) periods.push(period)
+      else last.untilMs = Math.max(last.untilMs, period.untilMs)
+    }
+    return { periods, orphans }
   }
 }
 

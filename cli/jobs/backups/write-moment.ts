@@ -10,7 +10,7 @@ import type { BackupsFlags } from './flags.ts'
 import { firstOf } from './flushes.ts'
 import { flushText } from './moment.ts'
 import { type Rebuilt, rebuild, rebuildFlushed } from './rebuild.ts'
-import { type Source, withSource } from './source.ts'
+import { placeText, type Source, withSource } from './source.ts'
 
 export interface Written extends Rebuilt {
   /** Such as `3 keys as of ...`. */
@@ -87,7 +87,7 @@ export function writeMoment(
       }
     }
     throw new Mistake(
-      `The backups in ${source.location} end without keys; "holdfast backups" lists the times for --at.`,
+      `The backups ${placeText(source.location)} end without keys; "holdfast backups" lists the times for --at.`,
     )
   }
   return withSource(history ? { ...flags, history } : flags, target, write, recipient)

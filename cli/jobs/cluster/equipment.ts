@@ -3,6 +3,7 @@
  * only if the whole cluster has what it lacks. The rest are warnings, because it may be a repair, a step of a
  * rolling change, or meant so.
  */
+import { storeIn } from '../../../shared/health/backups.ts'
 import { listed } from '../../../shared/health/cluster.ts'
 import { type Problem, problem } from '../../../shared/health/verdict.ts'
 import type { Cluster, ClusterNode } from '../../core/deployment/model.ts'
@@ -23,7 +24,7 @@ type Equipment = Partial<Record<Directive, boolean | undefined>>
 const DIRECTIVES = Object.keys(NEEDED) as Directive[]
 
 function hasBackups(node: ClusterNode): boolean {
-  return infoOf(node).backup !== null
+  return storeIn(infoOf(node).backup?.location) !== undefined
 }
 
 async function equipmentOf(op: Operation, node: ClusterNode): Promise<Equipment> {

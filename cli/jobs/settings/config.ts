@@ -82,7 +82,8 @@ export async function setConfig(words: string[], flags: ConfigFlags): Promise<nu
     async preview(sessions, deployment) {
       // First, because --each does not help a directive that needs a restart.
       const preview = await previewDirectives(sessions, deployment, pairs, target.appliance !== undefined)
-      const own = names.find(name => !isShared(name))
+      // The servers of a deployment must agree on their backups too.
+      const own = names.find(name => !isShared(name) && !directiveName(name).startsWith('backup-'))
       if (own === undefined || flags.each) return preview
       throw new Mistake(`${own} is each server's own; add --each to give all of them this value.`)
     },

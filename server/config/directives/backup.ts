@@ -1,12 +1,15 @@
 /** Continuous backups. Secrets are in files, so that no command can show them. */
-import { type DirectiveFlag, directive, type Kind, Refusal } from '../../../shared/config/directive.ts'
+import { directive, type Kind, Refusal } from '../../../shared/config/directive.ts'
 import { memory, oneLine, oneOf, text } from '../../../shared/config/kinds.ts'
+import { utf8 } from '../../../shared/config/split-args.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 
 const SECONDS: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 }
-const flags: DirectiveFlag[] = ['immutable']
 
 export const AUTO = 'auto'
+/** The value of `backup-to` with which each server keeps a history in this subdirectory of its `dir`. */
+export const LOCAL = 'local'
+export const LOCAL_DIRECTORY = 'history'
 export const DEFAULT_RETENTION = '7d'
 export const DEFAULT_REGION = 'us-east-1'
 export const S3_ADDRESSINGS: readonly string[] = ['auto', 'path', 'virtual']
@@ -59,50 +62,45 @@ export const backup = [
   directive({
     name: 'backup-to',
     kind: text({ check: checkLocation }),
-    default: '',
-    flags,
-    about: 'a directory or `s3://bucket/prefix` for [continuous backups](backups.md)',
+    default: AUTO,
+    about:
+      "where [backups](backups.md) go: `s3://bucket/prefix`, a directory, `local` for the servers' own disks, " +
+      'or `""` for none; `auto` is `local` with a `deployment-id` and data files',
   }),
   directive({
     name: 'backup-s3-endpoint',
     kind: text({ check: checkEndpoint }),
     default: '',
-    flags,
     about: "the URL of the store; without it, Amazon's for the region",
   }),
   directive({
     name: 'backup-s3-region',
     kind: text({ check: checkRegion }),
     default: DEFAULT_REGION,
-    flags,
     about: 'the region of the bucket',
   }),
   directive({
     name: 'backup-s3-addressing',
     kind: oneOf(S3_ADDRESSINGS),
     default: 'auto',
-    flags,
     about: '`path` for `host/bucket`, `virtual` for `bucket.host`; `auto` is `path` with an endpoint',
   }),
   directive({
     name: 'backup-s3-auth',
     kind: oneOf(S3_AUTHS),
     default: 'file',
-    flags,
     about: 'where [credentials](backups.md#credentials) come from: `file`, `web-identity` or `pod-identity`',
   }),
   directive({
     name: 'backup-credentials-file',
     kind: text(),
     default: '',
-    flags,
     about: 'the file with the credentials for the bucket',
   }),
   directive({
     name: 'backup-key-file',
     kind: text(),
     default: '',
-    flags,
     about: 'the file with the key that encrypts backups',
   }),
   directive({
@@ -123,7 +121,7 @@ export const backup = [
     kind: orAuto(memory(0), 0),
     default: '0',
     flags: ['protected'],
-    about: "above this size a shard's oldest backups are deleted early; 0 for no limit, `auto` by the disk",
+    about: "the most that a shard's backups take; `auto` goes by the disk, and 0 is no limit for a store",
   }),
   directive({
     name: 'backup-buffer-size',
@@ -139,11 +137,28 @@ export const backup = [
   }),
 ]
 
+/** The directives that say where the store is, and how it is reached. */
+export const STORE_DIRECTIVES: readonly string[] = backup
+  .map(({ name }) => name)
+  .filter(name => /-to$|-s3-|-file$/.test(name))
+
+/** `backup-to`, in UTF-8 and with `auto` decided. */
+export function backupLocation(setup: Pick<ConfigStore, 'text'>): string {
+  const to = setup.text('backup-to')
+  if (to !== AUTO) return utf8(to)
+  const keepsFiles = setup.text('appendonly') === 'yes' || setup.text('save') !== ''
+  return keepsFiles && setup.text('deployment-id') !== '' && setup.text('cache-mode') !== 'yes' ? LOCAL : ''
+}
+
 /** Those that are set and have no effect, with the reason. */
 export function idleBackupDirectives(store: ConfigStore): [name: string, reason: string][] {
-  const to = store.text('backup-to')
-  const set = backup.filter(({ name, initial }) => store.text(name) !== initial[0]).map(({ name }) => name)
+  const to = backupLocation(store)
+  const set = backup
+    .filter(({ name, initial }) => name !== 'backup-to' && store.text(name) !== initial[0])
+    .map(({ name }) => name)
   if (to === '') return set.map(name => [name, 'backup-to is not set'])
+  if (to === LOCAL)
+    return set.filter(name => STORE_DIRECTIVES.includes(name)).map(name => [name, 'backup-to names no store'])
   if (!to.startsWith('s3://'))
     return set.filter(name => /-s3-|-credentials-/.test(name)).map(name => [name, 'backup-to is a directory'])
   const hasBoth = set.includes('backup-s3-auth') && set.includes('backup-credentials-file')

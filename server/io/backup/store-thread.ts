@@ -39,5 +39,9 @@ async function answer({ id, verb, name, bytes }: StoreRequest): Promise<StoreAns
   }
 }
 
-parentPort!.on('message', async request => parentPort!.postMessage(await answer(request)))
+parentPort!.on('message', async request => {
+  const reply = await answer(request)
+  parentPort!.postMessage(reply)
+  if ('result' in reply && reply.result instanceof Uint8Array) release(reply.result)
+})
 parentPort!.postMessage('ready')

@@ -5,15 +5,12 @@
  * A call to a directory blocks its thread, and nothing can abort it. One that takes too long is reported as
  * failed and left behind, and requests that wait for it get another thread.
  */
-import { resolve } from 'node:path'
 import type { Worker } from 'node:worker_threads'
-import type { ConfigStore } from '../../../shared/config/store.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
 import { StoreError, type StorePort } from '../../backup/store.ts'
 import { withinLimit } from '../process/mapping-limit.ts'
 import type { StoreOptions } from './object-store.ts'
 import { Patience, type Watch } from './patience.ts'
-import { readKeys } from './secret-files.ts'
 import type { StoreAnswer, StoreRequest } from './store-thread.ts'
 
 const IDLE_MS = 30_000
@@ -147,28 +144,5 @@ export class ThreadedStore {
 
   private failure(why: string): StoreError {
     return new StoreError(`Cannot use ${this.options.location}: ${why}`)
-  }
-}
-
-/** The store that the directives name, or why the server must not start. */
-export function storeOf(config: ConfigStore): StorePort | string {
-  const place = (name: string): string => {
-    const text = config.path(name)
-    return text === '' || text.startsWith('s3://') ? text : resolve(text)
-  }
-  const options = {
-    location: place('backup-to'),
-    endpoint: config.text('backup-s3-endpoint'),
-    region: config.text('backup-s3-region'),
-    addressing: config.text('backup-s3-addressing'),
-    auth: config.text('backup-s3-auth'),
-    credentialsFile: place('backup-credentials-file'),
-    keyFile: place('backup-key-file'),
-  }
-  try {
-    return new ThreadedStore(options, options.keyFile === '' ? [] : readKeys(options.keyFile)).port
-  } catch (error) {
-    if (error instanceof StoreError) return `backup-key-file: ${error.message}`
-    throw error
   }
 }

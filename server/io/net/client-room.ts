@@ -3,6 +3,7 @@ import type { Objection, Prepared } from '../../../shared/config/change.ts'
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import { Descriptors, THREAD_DESCRIPTORS } from '../../../shared/io/net/descriptors.ts'
 import type { Log } from '../../../shared/ports/log.ts'
+import { backupLocation } from '../../config/directives/backup.ts'
 
 /** Descriptor of the link to the primary. */
 const LINK = 1
@@ -48,6 +49,6 @@ function planned(store: ConfigStore): number {
   const control = store.number('control-port') > 0 ? store.list('control-bind').length : 0
   const log = store.bool('appendonly') ? AOF : 0
   const threads = (store.number('io-threads') - 1) * THREAD_DESCRIPTORS
-  const backups = store.text('backup-to') === '' ? 0 : 2 * THREAD_DESCRIPTORS
+  const backups = backupLocation(store) === '' ? 0 : 2 * THREAD_DESCRIPTORS
   return listening + unix + control + log + threads + backups + LINK
 }

@@ -59,12 +59,13 @@ export class ResourceGauge implements Resources {
   /** Nanoseconds, the oldest first. */
   private readonly times: { at: number; ran: number; waited: number }[] = []
 
-  /** @param backupTo returns the value of that directive */
+  /** @param backupTo returns the store that this directive names, or '' */
   constructor(backupTo: () => string = () => '') {
     const askDisks = (): void => {
       this.ask('disk', '.')
-      const to = Buffer.from(backupTo(), 'latin1').toString()
+      const to = backupTo()
       if (to !== '' && !to.startsWith('s3://')) this.ask('backupDisk', to)
+      else this.backupDisk = null
     }
     this.checkDisk = askDisks
     setImmediate(askDisks)

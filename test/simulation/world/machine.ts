@@ -8,7 +8,7 @@ import { defaultConfig, loadConfig } from '../../../server/node/config.ts'
 import { createNode, type Node } from '../../../server/node/create-node.ts'
 import { attachJournal } from '../../../server/node/journal/server-journal.ts'
 import { offlinePorts } from '../../../server/node/offline-node.ts'
-import type { BusPort, Listeners, NodePorts } from '../../../server/node/ports.ts'
+import type { BackupPort, BusPort, Listeners, NodePorts } from '../../../server/node/ports.ts'
 import type { Sessions } from '../../../server/node/sessions.ts'
 import { Sharing } from '../../../server/shared-config/sharing.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
@@ -17,13 +17,15 @@ import { watchGates } from '../checkers/gates.ts'
 import { VirtualDisk, VirtualFiles } from './disk.ts'
 import { Host, PROCESS, type Surroundings } from './host.ts'
 import type { Life } from './life.ts'
-import type { VirtualStore } from './store.ts'
+import { VirtualStore } from './store.ts'
 import { takingTime, watchdogOf } from './work.ts'
 
 const { lua, loadRe2, lazyCode, search } = offlineParts()
 
 export class Machine extends Host {
   disk!: VirtualDisk
+  /** What `backup-to local` keeps on that disk. */
+  history!: VirtualStore
   /** The node of the current or last process. */
   node!: Node
   isReady = false
@@ -54,6 +56,7 @@ export class Machine extends Host {
   /** The new disk has nothing but this configuration file. The process must have ended. */
   replaceDisk(config: string): void {
     this.disk = new VirtualDisk(this.world.random, () => this.wallUs() / 1000)
+    this.history = new VirtualStore(this.world.time, this.world.random)
     const lines = ['protected-mode no', ...(this.world.written?.server ?? []), config]
     this.disk.install(PROCESS.configFile, lines.join('\n'))
   }
@@ -75,14 +78,19 @@ export class Machine extends Host {
     const config = {
       ...defaultConfig(commands),
       chunkMib: 1,
-      backupCode: { Backups },
       sharingCode: { Sharing },
       clusterCode,
     }
     loadConfig(config, this.configLines(latin1(ports.files.readNow(PROCESS.configFile))), ports.files)
-    const location = config.store.text('backup-to')
-    const backupStore = location === '' ? undefined : this.storeAt(location).portOf(life)
-    this.node = createNode(config, { ...ports, backupStore })
+    const backups = (): BackupPort => ({
+      Backups,
+      storeOf: store => this.storeAt(store.text('backup-to')).portOf(life),
+      ownStore: () => this.history.portOf(life),
+      refusalOf: () => null,
+    })
+    // Most scenarios are not about backups, and would only be slower with them.
+    const hasBackups = config.store.given('backup-to')
+    this.node = createNode(config, { ...ports, backups: hasBackups ? backups : undefined })
     watchGates(this.node)
     this.onCreate(this.node)
     this.node.start({

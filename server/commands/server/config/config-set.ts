@@ -3,14 +3,18 @@
 import { lowerCase } from '../../../../shared/bytes/ascii.ts'
 import { isLocal } from '../../../../shared/client/local.ts'
 import { command } from '../../../../shared/command/command.ts'
+import { setFailed } from '../../../../shared/config/change.ts'
+import type { Args } from '../../../../shared/resp/args.ts'
 import { errors } from '../../../../shared/resp/errors.ts'
 import { replyAfter } from '../../../catalog/forwarding.ts'
+import { STORE_DIRECTIVES } from '../../../config/directives/backup.ts'
 import { harmsOf, LOSSES, NEEDS_FORCE } from '../../../config/losses.ts'
 import { refuseMisfit } from '../../../config/memory-fit.ts'
 import { Setup } from '../../../config/setup.ts'
 import { isShared } from '../../../config/shared-directives.ts'
 import type { Server } from '../../../engine/server.ts'
 import { awaitMode, isModeUnconfirmed } from '../../../quorum/directives.ts'
+import { mayChangeRole, mayHandleBackups } from '../../../replication/rights.ts'
 import type { NodeContext } from '../../../subsystems.ts'
 
 /** The error for a change that would destroy data, or null. */
@@ -24,6 +28,20 @@ function refuseLosses(server: Server, pairs: readonly string[][]): string | null
   const data = { state: 'running', contents: () => ({ bytes, databases }) } as const
   const harms = harmsOf(LOSSES, before, before.with(pairs), data)
   return harms.length === 0 ? null : `ERR CONFIG SET failed - ${harms.join('; ')}. ${NEEDS_FORCE}`
+}
+
+/**
+ * The server writes files where `backup-to` says, and sends all data there. So a bare server protects these
+ * directives as Redis protects `dir`, and in a deployment they are for its administrators.
+ */
+function refuseStore({ client, server }: NodeContext, args: Args, pairs: readonly string[][]): string | null {
+  const [name] = pairs.find(([typed]) => STORE_DIRECTIVES.includes(lowerCase(typed!))) ?? []
+  const { store } = server
+  if (name === undefined) return null
+  if (store.text('deployment-id') === '' && !store.allows('enable-protected-configs', isLocal(client)))
+    return setFailed(name, "can't set protected config")
+  if (mayHandleBackups(server, client, args) && mayChangeRole(server, client)) return null
+  return `NOPERM ${name} is only for users who may run PSYNC and REPLICAOF, and read all keys`
 }
 
 export const configSet = command<NodeContext>({
@@ -52,6 +70,7 @@ export const configSet = command<NodeContext>({
     }
     const refusal =
       refuseMisfit(server.store, pairs, server.parts.world.process().memoryLimit) ??
+      refuseStore(ctx, args, pairs) ??
       (isForced || node.deployment.id === '' ? null : refuseLosses(server, pairs))
     if (refusal !== null) return reply.error(refusal)
     const { quorum, replication, sharing } = node
