@@ -159,6 +159,7 @@ export interface Subsystems {
   readonly backups: {
     /** The history on this server's disk. It may be one from before `backup-to` named a store. */
     readonly ownStore: StorePort
+    readonly misses: { watch(restorer: Client): void }
     status(): BackupStatus
     /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Returns its time in the backups, or 0. */
     noteFlush(db: number, keys: number): number

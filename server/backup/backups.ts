@@ -31,6 +31,7 @@ import { FolderChoice } from './identity.ts'
 import { Lane } from './lane.ts'
 import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { type LocalBackups, Marker, type MarkerParts } from './marker.ts'
+import { Misses } from './misses.ts'
 import { OwnDisk } from './own-disk.ts'
 import { demandedMs, ownRetention } from './reach.ts'
 import type { Peer } from './registration.ts'
@@ -73,6 +74,7 @@ export class Backups implements LocalBackups {
   location = ''
   readonly ownStore: StorePort
   private readonly disk: OwnDisk
+  readonly misses: Misses
   private readonly files: Files
   private readonly reporter: Reporter
   private readonly marker: Marker
@@ -113,6 +115,7 @@ export class Backups implements LocalBackups {
     this.ownStore = store
     this.disk = new OwnDisk(server, files, turns, store)
     this.buffer = new BufferBound(server, this.held, turns)
+    this.misses = new Misses(engine)
     this.reporter = new Reporter(this.parts)
     replication.wiring.onSiteStep = () => this.keepUp()
     replication.wiring.onNote = (note, end) => this.take(note, end)
@@ -202,10 +205,13 @@ export class Backups implements LocalBackups {
   }
 
   noteFlush(db: number, keys: number): number {
-    return this.marker.noteFlush(db, keys)
+    const timeMs = this.marker.noteFlush(db, keys)
+    if (timeMs > 0) this.misses.noteFlush(timeMs)
+    return timeMs
   }
 
   noteRestore(restore: Pick<Restore, 'sourceMs' | 'id' | 'isEnd'>): number {
+    if (restore.isEnd) this.misses.endWatch()
     return this.marker.noteRestore(restore)
   }
 
@@ -288,6 +294,7 @@ export class Backups implements LocalBackups {
     const isOwnInUse = this.isLocal && this.archiver !== null
     if (this.isLocal || this.disk.mayHaveHistory)
       this.disk.tick(!isOwnInUse ? 'none' : this.parts.file.isInUse ? 'snapshot' : 'log')
+    this.misses.review(this.location !== '' && !isReplica)
     if (this.location === '') return
     this.followClock()
     this.parts.folderChoice.renew()

@@ -61,6 +61,8 @@ export class Engine<Parts extends object = object> {
   readonly closing: Closing
   readonly lookahead: Lookahead
   readonly proxyLinks: ProxyLinks
+  /** Called after each write command that has not failed, whether or not it has changed anything. */
+  afterWrite: ((client: Client, entry: CommandEntry, args: Args) => void) | null = null
   private readonly gates: Gates
   private readonly router: Router | null
   private readonly reply: ReplyWriter
@@ -290,6 +292,8 @@ export class Engine<Parts extends object = object> {
       this.server.stats.error(reply.lastError)
     }
     if (ctx.dirty > 0) this.log(client, entry, args)
+    if (this.afterWrite !== null && (entry.flags & flagBit.write) !== 0 && reply.errors === before)
+      this.afterWrite(client, entry, args)
   }
 
   /** Counts and logs what the command changed. */

@@ -4,13 +4,15 @@
  *   PING "holdfast-backup mark time timeline archiver quorum|async archived snapshot-time folder [site]"
  *   PING "holdfast-backup flush time offset db keys"
  *   PING "holdfast-backup restore time offset source-time id begin|end"
+ *   PING "holdfast-backup miss words"   a command that found no key to remove from (server/backup/misses.ts)
  *
  * A reader ignores other notes, and further words.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { controlBody, controlRecord, type Word } from './control-records.ts'
+import { controlBody, controlRecord, packWords, unpackWords, type Word } from './control-records.ts'
 
+const MISS = 'miss '
 const TEXT_MAX = 240
 const MARK = /^mark (\d{1,15}) (\w{16}) (\w{8}) (quorum|async) (\d{1,16}) (\d{1,15})(?: (main\.[0-9a-f]{8}))?/
 /** Follows the folder. */
@@ -86,7 +88,16 @@ export function recordOfNote(note: Note): Word[] {
   return controlRecord('backup', `${note.kind} ${note.timeMs} ${wordsOf(note).join(' ')}`)
 }
 
-/** For a control record of the kind `backup`. */
+export function recordOfMiss(command: readonly Word[]): Word[] {
+  return controlRecord('backup', MISS, packWords(command))
+}
+
+/** This and the next are for a control record of the kind `backup`. */
+export function readMiss(args: Args): Args | null {
+  const body = controlBody(args, 'backup')
+  return latin1(body.subarray(0, MISS.length)) === MISS ? unpackWords(body.subarray(MISS.length)) : null
+}
+
 export function readNote(args: Args): Note | null {
   const body = controlBody(args, 'backup')
   const text = latin1(body, 0, Math.min(body.length, TEXT_MAX))

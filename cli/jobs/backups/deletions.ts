@@ -2,17 +2,23 @@
  * What clients have deleted since a flush. `--merge` leaves that out: the value from before the flush had
  * been superseded, like that of a key which still exists. The log is only read, not run, so a key also counts
  * if it has merely lost members. The target has such a key, and keeps it anyway.
+ *
+ * A *miss* is a command that found nothing to remove, because the flush had taken its key. One that removes
+ * less than the whole key is run on the old value.
  */
 import { StoreError } from '../../../server/backup/store.ts'
 import type { Engine } from '../../../server/engine/engine.ts'
-import { readNote } from '../../../server/log/backup-notes.ts'
+import { readMiss, readNote } from '../../../server/log/backup-notes.ts'
 import { controlKind } from '../../../server/log/control-records.ts'
 import { unwrapOptional } from '../../../server/log/optional-commands.ts'
+import { AofLoader } from '../../../server/persistence/aof/aof-loader.ts'
 import { AofReader, type EntryTaker } from '../../../server/persistence/aof/aof-reader.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
+import { withView } from '../../../shared/bytes/view.ts'
 import { flagBit } from '../../../shared/command/entry.ts'
 import { FoundKeys, keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { encodeRequest } from '../../../shared/resp/request.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { withProgress } from '../../core/output/progress.ts'
 import { bytesOf, Replay } from './replay.ts'
@@ -20,6 +26,7 @@ import type { Turn } from './terms.ts'
 
 /** The names are on the heap. */
 const NAMES_MAX = 4_000_000
+const MISSES_MAX = 1_000_000
 /** A turn begins with a mark and a snapshot, a little after the time that it has noted. */
 const FIRST_SNAPSHOT_MS = 100
 /** These may delete the key that they write, though its flags do not say so. */
@@ -30,6 +37,8 @@ export class Deletions implements EntryTaker {
   /** Whether the log was there from the flush up to now. */
   isComplete = true
   private readonly names = new Map<number, Set<string>>()
+  /** The misses that remove parts of keys, in order. */
+  private misses: { readonly db: number; readonly args: Args }[] = []
   private readonly found = new FoundKeys()
   private engine!: Engine
   private db = 0
@@ -45,7 +54,6 @@ export class Deletions implements EntryTaker {
         if (turn === null || !(await deletions.read(turn, quiet))) deletions.isComplete = false
     } catch (error) {
       if (!(error instanceof Mistake || (error instanceof StoreError && error.isUnreadable))) throw error
-      deletions.names.clear()
       deletions.isComplete = false
     }
     return deletions
@@ -58,25 +66,57 @@ export class Deletions implements EntryTaker {
   takeCommand(logged: Args): void {
     const note = controlKind(logged) === 'backup' ? readNote(logged) : null
     if (note !== null && note.kind !== 'mark') this.isRestoring = note.kind === 'restore' && !note.isEnd
+    const miss = note === null && controlKind(logged) === 'backup' ? readMiss(logged) : null
+    if (miss !== null) return this.isAfterFlush ? this.takeMiss(miss) : undefined
     const args = unwrapOptional(logged)
     const entry = this.engine.find(args)
     if (entry?.name === 'select') this.db = Number(args.text(1))
     if (entry === null || (entry.flags & flagBit.write) === 0 || !this.isAfterFlush) return
-    if (entry.name === 'flushall' || entry.name === 'swapdb') this.names.clear()
-    else if (entry.name === 'flushdb') this.names.delete(this.db)
+    if (entry.name === 'flushall' || entry.name === 'swapdb') this.forget(() => true)
+    else if (entry.name === 'flushdb') this.forget(db => db === this.db)
     else if (!this.isRestoring && entry.keys.find(args, this.found)) this.add(args, entry.name)
   }
 
   takeAnnotation(): void {}
+
+  get hasMisses(): boolean {
+    return this.misses.length > 0
+  }
+
+  /** Runs the misses on the data from before the flush. One may fail, as it would have without the flush. */
+  repeatMisses(engine: Engine): void {
+    const loader = new AofLoader(engine)
+    engine.server.store.put('propagation-error-behavior', ['ignore'])
+    for (const { db, args } of this.misses) {
+      const words = Array.from({ length: args.argc }, (_, at) => args.view(at))
+      const bytes = withView(Buffer.concat([encodeRequest(['SELECT', `${db}`]), encodeRequest(words)]))
+      loader.push(bytes, 0, bytes.length)
+    }
+  }
+
+  private takeMiss(args: Args): void {
+    if (args.is(0, 'DEL')) for (let at = 1; at < args.argc; at++) this.addName(args.text(at))
+    else if (this.misses.length < MISSES_MAX) this.misses.push({ db: this.db, args })
+    else this.isComplete = false
+  }
+
+  private forget(isFlushed: (db: number) => boolean): void {
+    for (const db of this.names.keys().filter(isFlushed)) this.names.delete(db)
+    this.misses = this.misses.filter(({ db }) => !isFlushed(db))
+  }
+
+  private addName(name: string): void {
+    const names = this.names.getOrInsertComputed(this.db, () => new Set())
+    if (names.size < NAMES_MAX) names.add(name)
+    else this.isComplete = false
+  }
 
   private add(args: Args, command: string): void {
     const { at, count, use } = this.found
     for (let i = 0; i < count; i++) {
       const isRemoved = (use[i]! & (keyBit.delete | keyBit.RM)) !== 0
       if (!isRemoved && ((use[i]! & keyBit.RO) !== 0 || !MAY_DELETE.test(command))) continue
-      const names = this.names.get(this.db) ?? new Set()
-      if (names.size < NAMES_MAX) this.names.set(this.db, names.add(args.text(at[i]!)))
-      else this.isComplete = false
+      this.addName(args.text(at[i]!))
     }
   }
 

@@ -110,9 +110,10 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
       if (isRepeat) written.add(name)
       return true
     }
-    const bypass = slots === null ? { writer, takes, keys: 0 } : undefined
+    const bypass = slots === null && !deleted?.hasMisses ? { writer, takes, keys: 0 } : undefined
     points.push(await flush.history.pointBefore(flush))
-    const [{ server }] = await load(points[at]!, LATEST, options, () => ({ bypass }))
+    const [{ engine, server }] = await load(points[at]!, LATEST, options, () => ({ bypass }))
+    deleted?.repeatMisses(engine)
     claim = slots && readClaim(server.metadata)
     // The flush of another database has left the slots of database 0 alone.
     for (const [slot, state] of claim?.entries() ?? [])
@@ -125,8 +126,8 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
   const warnings: string[] = []
   if (superseded.keys > 0)
     warnings.push(
-      `Leaving out ${count(superseded.keys, 'key')} that clients have written since, and then deleted or ` +
-        `shortened, such as ${superseded.first}. --match without --merge brings back the old values.`,
+      `Leaving out ${count(superseded.keys, 'key')} that clients have deleted or shortened since, ` +
+        `such as ${superseded.first}. --match without --merge brings back the old values.`,
     )
   if (deletions.values().some(({ isComplete }) => !isComplete))
     warnings.push(

@@ -18,6 +18,8 @@ export interface Written extends Rebuilt {
   /** Why archiving fails or lags. */
   readonly failure: string | undefined
   readonly pin: Pin
+  /** Whether it is from the history of the target. */
+  readonly isOwn: boolean
   /** The moment, or the first of the flushes. */
   readonly sourceMs: number
   /** Whether something else has been restored since then. */
@@ -81,6 +83,7 @@ export function writeMoment(
         text,
         failure,
         pin: { ...choice.pin, history: source.id },
+        isOwn: source.isOwn,
         sourceMs,
         isOverwritten,
         mayBeOld: choice.mayBeOld === true,

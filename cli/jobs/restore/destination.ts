@@ -38,12 +38,15 @@ type Slots = ReadonlySet<number> | null
 
 export class Destination {
   readonly session: Session
+  readonly target: Target
   /** Its INFO before the restore. */
   readonly before: Info
   /** The longest argument that it accepts. */
   readonly maxBulkBytes: number
   /** Whether strings may be sent in batches; known after `dryRun`. */
   takesMset = false
+  /** The command that deletes a key; known after `deletionRefusal`. */
+  deleter = 'UNLINK'
   /** Whether large paged values may be sent in chunks; known after `askForChunks`. */
   takesChunks = false
   /** Its record of an unfinished restore, or ''; null if it takes no announcements. */
@@ -62,7 +65,8 @@ export class Destination {
   /** A request that must wait until the server has been emptied. */
   private postponed: (string | Buffer)[] | null = null
 
-  private constructor(session: Session, before: Info, maxBulkBytes: number, slots: Slots) {
+  private constructor(session: Session, target: Target, before: Info, maxBulkBytes: number, slots: Slots) {
+    this.target = target
     this.session = session
     this.slots = slots
     this.before = before
@@ -76,7 +80,7 @@ export class Destination {
     const session = await Session.open(address, 'server', target)
     try {
       session.patienceMs = target.patienceMs
-      return await Destination.of(session, slots)
+      return await Destination.of(session, target, slots)
     } catch (error) {
       session.close()
       throw error
@@ -96,7 +100,7 @@ export class Destination {
     }
   }
 
-  private static async of(session: Session, slots: Slots): Promise<Destination> {
+  private static async of(session: Session, target: Target, slots: Slots): Promise<Destination> {
     const info = await session.info()
     if (info.role === null) throw new Mistake(`${session.where} is a sentinel, not a server.`)
     if (info.isCluster && slots === null) throw new InCluster(`${session.where} is in cluster mode.`)
@@ -112,6 +116,7 @@ export class Destination {
     ]
     const destination = new Destination(
       session,
+      target,
       info,
       Math.min(...limits.map(limit => Number(limit ?? Infinity))),
       slots,
@@ -142,6 +147,11 @@ export class Destination {
   async awaitBackups(): Promise<string | undefined> {
     const { info, lag } = await catchUp(this.session)
     return lag === null ? info.backup?.timeline : undefined
+  }
+
+  /** From now on it notes the keys that clients delete, and does not let this connection bring them back. */
+  async watchDeletions(): Promise<void> {
+    if (this.pending !== null) await this.session.call('REPLCONF', 'RESTORE-WATCH', '')
   }
 
   get isShard(): boolean {
@@ -266,7 +276,15 @@ export class Destination {
       throw this.cannot(`--replace cannot delete its keys (${unflushed}); --merge restores without that`)
   }
 
-  private cannot(why: string): Mistake {
+  /** Returns why single keys cannot be deleted, or null. */
+  async deletionRefusal(): Promise<string | null> {
+    const key = this.unusedKey()
+    if ((await this.session.errorOf('UNLINK', key)) === null) return null
+    this.deleter = 'DEL'
+    return (await this.session.errorOf('DEL', key))?.replace(/, with args .*/s, '') ?? null
+  }
+
+  cannot(why: string): Mistake {
     return new Mistake(`${this.session.where} cannot take the file, and is unchanged: ${sentence(why)}`)
   }
 
@@ -335,12 +353,19 @@ export class Destination {
     if (typeof way !== 'string')
       throw new Mistake(sentence(`${session.where} deletes no keys: ${way.refusal}`))
     await empty(session, this.dbs, way)
+    await this.awaitFreed()
+  }
+
+  /** After keys have been deleted. */
+  async awaitFreed(): Promise<void> {
+    const { session } = this
     const freeing = async (): Promise<string | null> =>
       (await session.info()).memory.isFreeing ? 'it frees memory' : null
     if (this.before.memory.max > 0)
       await attempt(until(freeing, { waitMs: session.patienceMs, strict: true }))
     await this.ignoreEvictions()
     const error = this.postponed && (await session.errorOf(...this.postponed))
+    this.postponed = null
     if (error) throw new Mistake(sentence(`${session.where} refused FUNCTION: ${error}`))
   }
 

@@ -1,4 +1,5 @@
 /** The flags of `holdfast restore`, and what they mean for the keys of the target. */
+import { LATEST, readTime } from '../../core/flags/times.ts'
 import type { BackupsFlags } from '../backups/flags.ts'
 
 export interface RestoreFlags extends BackupsFlags {
@@ -12,6 +13,13 @@ export interface RestoreFlags extends BackupsFlags {
 
 export function isSelection({ match, onlyDb }: RestoreFlags): boolean {
   return (match ?? onlyDb) !== undefined
+}
+
+/** Whether the flags ask for all data as it was at a time of the target's own history, and for nothing else. */
+export function turnsBack(flags: RestoreFlags): boolean {
+  const { at, beforeFlush, from, history, partial } = flags
+  const isPlain = !beforeFlush && !from && !history && !partial && !overwrites(flags)
+  return isPlain && at !== undefined && readTime(at) !== LATEST
 }
 
 export function overwrites(flags: RestoreFlags): boolean {

@@ -5,6 +5,7 @@ import { partsOf, pathOf, type SearchKind } from '../../../server/search/stored.
 import { readable } from '../../../shared/bytes/text.ts'
 import { type Session, textOf } from '../../core/connect/session.ts'
 import { sentence } from '../../core/errors/failure.ts'
+import { Mistake } from '../../core/errors/mistake.ts'
 import type { Scope } from '../../core/files/key-filter.ts'
 import { warn } from '../../core/output/output.ts'
 import type { RestoreFlags } from './flags.ts'
@@ -106,6 +107,26 @@ export async function restoreIndexes(
     }
   }
   return created.size
+}
+
+/** Those of `indexes` that `others` lack, or define differently. A flush would leave dictionaries too. */
+export function indexesBeyond(
+  indexes: readonly StoredIndex[],
+  others: readonly StoredIndex[],
+): StoredIndex[] {
+  const textOfAll = ({ requests }: StoredIndex): string => JSON.stringify(requests.map(String).sort())
+  const known = new Set(others.map(textOfAll))
+  return indexes.filter(each => each.requests[0]![0] === 'FT.CREATE' && !known.has(textOfAll(each)))
+}
+
+/** Their documents stay. */
+export async function dropIndexes(session: Session, indexes: readonly StoredIndex[]): Promise<void> {
+  if (indexes.length > 0) await session.call('SELECT', '0')
+  for (const { name } of indexes) {
+    const error = await session.errorOf('FT.DROPINDEX', Buffer.from(name, 'latin1'))
+    if (error !== null)
+      throw new Mistake(sentence(`${session.where} keeps the index ${readable(name)}: ${error}`))
+  }
 }
 
 /** A temporary index must not expire with its documents before applications have come to the copy. */

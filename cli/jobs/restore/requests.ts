@@ -74,6 +74,11 @@ export class Requests extends CommandWriter {
     else this.bless(visited.key.copy(), visited.db)
   }
 
+  remove({ db, key }: Visited): void {
+    this.select(key.copy(), db)
+    this.words(this.destination.deleter, this.key)
+  }
+
   private bless(key: Uint8Array, db: number): void {
     this.endPairs()
     this.select(key, db)

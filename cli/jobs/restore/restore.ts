@@ -4,7 +4,7 @@
  * price is that clients see the keys arrive one by one.
  *
  * The file is read twice: nothing is changed before all of it has proved sound. A moment of the backups, or
- * an append only file, is first made into such a file.
+ * an append only file, is first made into such a file. Of a moment, only what differs is written.
  */
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
@@ -19,7 +19,7 @@ import { EVERYTHING, keyFilter } from '../../core/files/key-filter.ts'
 import { damageText, keyText, OpenFile, type Visited } from '../../core/files/rdb-file.ts'
 import { timeText } from '../../core/flags/times.ts'
 import { until } from '../../core/operation/patience.ts'
-import { count, print, warn, warnOnInterrupt } from '../../core/output/output.ts'
+import { print, warn, warnOnInterrupt } from '../../core/output/output.ts'
 import { withProgress } from '../../core/output/progress.ts'
 import type { Recipient } from '../backups/choice.ts'
 import type { ShardFlush } from '../backups/flushes.ts'
@@ -28,23 +28,27 @@ import { Announcement, tellUndo } from './announcement.ts'
 import { Belongings } from './belongings.ts'
 import { Destination, isPaged, type Needs } from './destination.ts'
 import { Destinations } from './destinations.ts'
-import { isSelection, overwrites, type RestoreFlags } from './flags.ts'
-import { chooseIndexes, restoreIndexes, type StoredIndex } from './indexes.ts'
+import { Difference } from './difference.ts'
+import { isSelection, keepsExisting, overwrites, type RestoreFlags, turnsBack } from './flags.ts'
+import { chooseIndexes } from './indexes.ts'
 import { type Opened, type Origin, originOf } from './origin.ts'
-import { Requests } from './requests.ts'
 import { expectRoom, Footprint } from './room.ts'
+import { forecast, type Load, transfer } from './transfer.ts'
 
 /** A paged value that takes less memory than this has a payload that every server takes whole. */
 const SMALL_BYTES = 32 * 1024
 /** A failover ends a try. */
 const MAX_TRIES = 3
+const NONE = { keys: 0, bytes: 0 }
 
 export async function restore(
   first: string | undefined,
   second: string | undefined,
-  flags: RestoreFlags,
+  given: RestoreFlags,
 ): Promise<number> {
-  const origin = originOf(first, second, flags)
+  const origin = originOf(first, second, given)
+  const isImplied = origin.path === undefined && turnsBack(given)
+  const flags = isImplied ? { ...given, replace: true } : given
   const target = (overwrites(flags) ? readCertainTarget : readTarget)(origin.targetArgument, flags, 'server')
   if (target.db !== 0) throw new Mistake('A restore puts each key into its own database; name none.')
   const announcement = new Announcement(origin, flags)
@@ -59,35 +63,59 @@ export async function restore(
   if (!origin.isBuilt) announcement.resume(all)
   if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
   const { contents, parts } = await inspect(file, all, flags)
-  if (isSelection(flags) && contents.keys === 0)
+  // Only an operator's word gives up data that the backups could not bring back.
+  if (isImplied && opened.failure !== undefined && !flags.dryRun)
+    throw new Mistake(`${opened.failure} So this could not be undone; add --replace to restore all the same.`)
+  using difference = await Difference.of(opened, all, flags)
+  const deletes = (each: Destination) => (difference?.deletesNew ? difference.sharesOf(each).new : NONE)
+  if (isSelection(flags) && contents.keys === 0 && all.every(each => deletes(each).keys === 0))
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
   const indexes = await chooseIndexes(metadata, scope, all[0]!.session, flags)
   const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
-  if (opened.isEmpty && (flags.replace || flags.withUsers || indexes.length + contents.libraries.length > 0))
+  const hasMore = flags.withUsers || indexes.length + contents.libraries.length > 0
+  if (opened.isEmpty && (given.replace || isSelection(flags) || (hasMore && !(isImplied && difference))))
     warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')
   else if (opened.isEmpty)
     throw new Mistake('There were no keys at that moment; --at latest takes the last state with data.')
   for (const { destination, needs, footprint } of parts) {
-    await expectRoom(destination, footprint, opened, indexes.length > 0 ? metadata : [], flags)
+    await expectRoom(
+      destination,
+      footprint,
+      opened,
+      indexes.length > 0 ? metadata : [],
+      flags,
+      deletes(destination).bytes,
+    )
     await destination.dryRun(contents, needs, flags.replace === true)
+    const refusal = difference?.deletesNew ? await destination.deletionRefusal() : null
+    if (refusal !== null && flags.replace) difference!.isWhole = false
+    else if (refusal !== null)
+      throw destination.cannot(`it deletes no keys (${refusal}); --merge keeps the new ones`)
   }
   if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
   const belongings = await Belongings.of(metadata, all[0]!, flags)
   const code = opened.mayBeOld ? exitCodes.problems : exitCodes.ok
+  if (difference !== null && !flags.quiet) print(...difference.lines)
   if (flags.dryRun) {
     if (flags.quiet) return code
     print(...belongings.counts.map(what => `Would restore ${what}.`))
-    if (indexes.length > 0) print(`Would restore ${count(indexes.length, 'index', 'indexes')}.`)
-    for (const { destination, needs } of parts) print(await forecast(destination, needs, flags))
+    print(...(await forecast({ indexes, difference }, parts, flags)))
     return code
   }
   const undoMs = await announcement.begin(all, opened)
+  for (const each of keepsExisting(flags) ? all : []) await each.watchDeletions()
   for (const each of all) if (each.before.memory.max > 0) await each.ignoreEvictions()
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
   else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
-  const outcomes = await write({ opened, libraries, indexes, announcement }, destinations, target, flags)
+  const outcomes = await write(
+    { opened, libraries, indexes, difference },
+    announcement,
+    destinations,
+    target,
+    flags,
+  )
   if (!flags.quiet) print(...outcomes)
   await belongings.restore(all)
   await announcement.end(all, opened)
@@ -111,6 +139,8 @@ async function lookAt(
   if (origin.isBuilt) await early.open(target, origin, flags)
   sizeArenasLike(early.all)
   announcement.resume(early.all)
+  // From here on the log may not be read in time.
+  for (const each of keepsExisting(flags) && !flags.dryRun ? early.all : []) await each.watchDeletions()
   const refuseEarly = async (destinations: Destinations): Promise<void> => {
     if (!announcement.isAdmitted) await destinations.refuseToOverwrite(origin, flags)
     for (const each of destinations.all) await each.refuseDenied(flags.replace === true)
@@ -160,33 +190,15 @@ function againText({ points }: Opened, { pending, isShard }: Destination, flags:
   return `The restore is incomplete; run it again${how && ` with ${how}`}.`
 }
 
-async function forecast(
-  destination: Destination,
-  { keys }: Needs,
-  { replace }: RestoreFlags,
-): Promise<string> {
-  const holdings = await destination.holdings()
-  const fate = replace ? `, after deleting its ${holdings}` : `, which holds ${holdings}`
-  const { where } = destination.session
-  return `Would restore ${count(keys, 'key')} to ${where}${holdings === null ? '' : fate}.`
-}
-
-interface Load {
-  readonly opened: Opened
-  /** Null leaves those of the target. */
-  readonly libraries: readonly Uint8Array[] | null
-  readonly indexes: readonly StoredIndex[]
-  readonly announcement: Announcement
-}
-
 /** The first change is that of the functions, all or none on each primary. */
 async function write(
   load: Load,
+  announcement: Announcement,
   { all, isFollowed }: Destinations,
   target: Target,
   flags: RestoreFlags,
 ): Promise<string[]> {
-  const { opened, libraries, announcement } = load
+  const { opened, libraries } = load
   const { scope = EVERYTHING } = opened
   const again = againText(opened, all[0]!, flags)
   for (const destination of all) await destination.loadFunctions(libraries, flags.replace === true)
@@ -205,7 +217,13 @@ async function write(
     const functions = announcement
       .begin(all, opened)
       .then(() => next.loadFunctions(libraries, flags.replace === true))
-    result = await attempt(functions.then(() => transfer(load, all, flags)))
+    const transferAgain = async (): Promise<string[]> => {
+      using difference = await Difference.of(opened, all, flags)
+      if (difference?.deletesNew && (await next.deletionRefusal()) !== null) difference.isWhole = false
+      if (keepsExisting(flags)) await next.watchDeletions()
+      return await transfer({ ...load, difference }, all, flags)
+    }
+    result = await attempt(functions.then(transferAgain))
   }
   return result
 }
@@ -277,53 +295,4 @@ async function inspect(
     warn(`${file.path} was saved during a migration: keys of the moving slots may be incomplete or old.`)
   }
   return { contents, parts }
-}
-
-/** Returns a sentence for each primary. */
-async function transfer(
-  { opened: { file }, libraries, indexes }: Load,
-  destinations: readonly Destination[],
-  flags: RestoreFlags,
-): Promise<string[]> {
-  const { replace, match, onlyDb, quiet = false } = flags
-  const emptied = destinations.filter(({ dbs }) => replace && dbs?.length !== 0)
-  for (const destination of emptied) await destination.empty()
-  const definers = emptied.length > 0 ? emptied.toReversed() : destinations.slice(0, 1)
-  const created = await restoreIndexes(
-    definers.map(({ session }) => session),
-    indexes,
-  )
-  const parts = destinations.map(destination => new Requests(destination, flags))
-  const visit = (visited: Visited): void =>
-    parts.find(part => part.destination.takes(visited.db, visited.key))!.add(visited)
-  const contents = await withProgress({ label: 'Restoring', total: file.size, quiet }, advance => {
-    const afterPiece = async (done: number) => {
-      for (const part of parts) await part.pace()
-      advance(done)
-    }
-    return readSnapshots(file, afterPiece, visit, { db: onlyDb, names: keyFilter(match) })
-  })
-  for (const part of parts) await part.settle(true)
-  if (contents.damage !== null) throw new Mistake(`${file.path} has changed since it was checked.`)
-  const functions = libraries?.length
-    ? ` and ${count(libraries.length, 'library', 'libraries')} of functions`
-    : ''
-  return Array.fromAsync(destinations, async (destination, at) => {
-    // Those of a cluster count for its first shard.
-    const defined = at === 0 && created > 0 ? ` and ${count(created, 'index', 'indexes')}` : ''
-    return summary(parts[at]!, functions + defined, destination.session.where, await destination.secure())
-  })
-}
-
-/** What one primary has got. @param places where its data is */
-function summary(
-  { sent, expired, kept }: Requests,
-  others: string,
-  where: string,
-  places: readonly string[],
-): string {
-  const keys = `${count(sent - kept, 'key')}${expired > 0 ? ` (${expired} more had expired)` : ''}`
-  const own = kept > 0 ? `, which keeps its own value of ${count(kept, 'key')}` : ''
-  const safety = places.length > 0 ? `; the data is ${places.join(' and ')}` : ''
-  return `Restored ${keys}${others} to ${where}${own}${safety}.`
 }

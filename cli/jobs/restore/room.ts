@@ -89,13 +89,17 @@ export class Footprint {
   }
 }
 
-/** @throws Mistake */
+/**
+ * @param freedBytes of the keys that are deleted one by one
+ * @throws Mistake
+ */
 export async function expectRoom(
   destination: Destination,
   footprint: Footprint,
   opened: Opened,
   metadata: readonly Entry[],
   flags: RestoreFlags,
+  freedBytes: number,
 ): Promise<void> {
   const { session, dbs, pending } = destination
   const { records, tables, largest } = footprint
@@ -131,7 +135,7 @@ export async function expectRoom(
     const present = (await session.infoIfAllowed('search')).memory.indexes
     others -= flags.replace
       ? (await bytesInDbs(destination)) + (dbs!.includes(0) ? present : 0)
-      : await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags)
+      : freedBytes + (await bytesInBoth(destination, footprint, Math.min(present, indexed), opened, flags))
   }
   if (others + bytes <= maxmemory + slack) return
   const what = indexed > 0 ? 'the keys and their indexes' : 'the keys'

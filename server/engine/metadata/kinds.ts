@@ -20,6 +20,7 @@ export type Kind =
   | 'backup-config'
   | 'backup-term'
   | 'backup-limit'
+  | 'backup-flush'
   | 'restore'
   | 'deployment'
   | 'site'
@@ -55,6 +56,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'backup-term': { version: 1, isOfShard: true },
   /** server/backup/reach.ts */
   'backup-limit': { version: 1, isOfShard: true },
+  /** server/backup/misses.ts */
+  'backup-flush': { version: 1, isOfShard: true },
   /** server/commands/replication/replconf-restore.ts */
   restore: { version: 1, isOfShard: true },
   /** server/deployment/deployment.ts */

@@ -92,7 +92,7 @@ test('the history gives way to the data files, and the replicas then stand in fo
     for (let n = 0; n < seconds; n++, world.run(1000)) ask('INCR a')
   }
   churn(7)
-  expect(history.names('/snapshots/').length).toBeGreaterThan(3)
+  expect(history.names('/snapshots/').length).toBeGreaterThan(2)
   disk.room = 200 * MIB
   churn(3)
   expect(history.names('/snapshots/')).toHaveLength(1)

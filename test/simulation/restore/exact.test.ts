@@ -1,0 +1,175 @@
+/* An undo touches what differs and nothing else, and brings back nothing that an application has deleted. */
+import { expect, test } from 'vitest'
+import { timeText } from '../../../cli/core/flags/times.ts'
+import { dataDigest } from '../../../server/keyspace/digest.ts'
+import { Scene } from '../cluster-quorum/scene.ts'
+import { Trio } from '../quorum/trio.ts'
+import { EPOCH_MS } from '../world/host.ts'
+import { holdfast } from '../world/tool-ports.ts'
+import type { World } from '../world/world.ts'
+
+const CONFIG = 'backup-to local\nrepl-diskless-sync-delay 0'
+const OF_ALL_TYPES = [
+  ...[
+    'HSET h f v g w',
+    'HEXPIRE h 9000 FIELDS 1 g',
+    'RPUSH l a b',
+    'SADD s a b',
+    'ZADD z 1 a',
+    'SET t v EX 9000',
+  ],
+  ...['XADD x 1-1 f v', 'XGROUP CREATE x g 0', 'JSON.SET j $ {"a":[1]}', 'TS.ADD ts 1 1', 'BF.ADD bf a'],
+  ...['VADD v VALUES 2 1 0 a', 'ARSET ar 3 a', 'PFADD hll a'],
+]
+
+function nowIn(world: World): string {
+  world.run(300)
+  const now = timeText(Math.floor(EPOCH_MS + world.time.now))
+  world.run(300)
+  return now
+}
+
+function scene(config = '', count = 1) {
+  const trio = new Trio(`${CONFIG}\n${config}`, count)
+  const { world, servers } = trio
+  world.run(1000)
+  return {
+    ...{ trio, world, servers },
+    send: (...lines: string[]) => trio.demand(servers[0], ...lines),
+    keys: (server = servers[0]) =>
+      trio
+        .ask(server, 'KEYS *')
+        .split('\r\n')
+        .filter((_, at) => at > 0 && at % 2 === 0)
+        .sort(),
+    restore: (...words: string[]) => holdfast(world, ['restore', ...words, '-u', `${servers[0].host}:6379`]),
+  }
+}
+
+test('a selection shows its difference, and then touches only that', async () => {
+  const { trio, world, servers, send, keys, restore } = scene()
+  send('MSET cart:1 a cart:2 a cart:3 a cart:4 a other a')
+  const words = ['--at', nowIn(world), '--match', 'cart:*']
+  send('MSET cart:1 wrong cart:5 new other later more later', 'DEL cart:2', 'EXPIRE cart:3 9000')
+  const shown = [
+    'The keys since that moment:',
+    '  changed  2  to be restored  "cart:1", "cart:3"',
+    '  deleted  1  to be restored  "cart:2"',
+    '  new      1  to be deleted   "cart:5"',
+    '  same     1',
+  ].join('\n')
+  const { stdout } = await restore(...words, '--dry-run')
+  expect(stdout).toBe(`${shown}\nWould restore 3 keys to 10.0.1.1:6379, and delete 1 new key.\n`)
+  const watcher = trio.connect(servers[0])
+  watcher.ask('WATCH cart:4 other more')
+  expect((await restore(...words)).stdout).toContain(
+    `${shown}\nRestored 3 keys to 10.0.1.1:6379, and deleted 1`,
+  )
+  expect(keys()).toEqual(['cart:1', 'cart:2', 'cart:3', 'cart:4', 'more', 'other'])
+  expect(['MULTI', 'TTL cart:3', 'EXEC'].map(line => watcher.ask(line)).at(-1)).toBe('*1\r\n:-1')
+})
+
+test('a selection that had no keys then deletes its new ones, unless it merges', async () => {
+  const { world, send, keys, restore } = scene()
+  send('SET kept a')
+  const words = ['--at', nowIn(world), '--match', 'junk:*']
+  send('SET junk:1 a')
+  expect((await restore(...words, '--merge')).stderr).toContain('No key of the backup is selected')
+  expect(await restore(...words)).toMatchObject({ code: 0 })
+  expect(keys()).toEqual(['kept'])
+})
+
+test('--at alone takes all data and its indexes back, and leaves equal values of every type alone', async () => {
+  const { trio, world, servers, send, restore } = scene()
+  const digest = () => dataDigest(servers[0].node.server.keyspace)
+  send(...OF_ALL_TYPES, 'COPY h h DB 3', 'FT.CREATE kept SCHEMA f TAG', 'FT.CREATE dropped SCHEMA g TAG')
+  const [at, before] = [nowIn(world), digest()]
+  send('COPY l new DB 5', 'FT.DROPINDEX dropped', 'FT.CREATE later SCHEMA f TAG')
+  expect((await restore('--at', at)).stdout).toMatch(
+    /changed +0\n.*\n +new +1 .*"new" in database 5\n +same +13/,
+  )
+  expect(
+    trio
+      .ask(servers[0], 'FT._LIST')
+      .match(/kept|dropped|later/g)
+      .sort(),
+  ).toEqual(['dropped', 'kept'])
+  send('HPERSIST h FIELDS 1 g', 'LSET l 0 b', 'SREM s a', 'ZADD z 2 a', 'PERSIST t', 'XGROUP SETID x g 1-1')
+  send(
+    'JSON.SET j $.a[0] 2',
+    'TS.ADD ts 2 1',
+    'BF.ADD bf b',
+    'VSETATTR v a {}',
+    'ARSET ar 3 b',
+    'PFADD hll b',
+  )
+  expect((await restore('--at', at)).stdout).toMatch(/changed +12 /)
+  expect(digest()).toEqual(before)
+})
+
+test('without SYNC, the new keys are deleted all the same', async () => {
+  const { world, send, keys, restore } = scene('rename-command SYNC ""')
+  send('SET cart:1 a')
+  const at = nowIn(world)
+  send('SET cart:2 a')
+  expect((await restore('--at', at, '--match', 'cart:*')).stderr).toContain('all its keys count as changed')
+  expect(keys()).toEqual(['cart:1'])
+})
+
+test('each shard loses its own new keys', async () => {
+  const cluster = new Scene(2, CONFIG.split('\n'), 2)
+  const { world, servers, keys } = cluster
+  const setAll = (suffix: string) =>
+    keys.slice(0, 2).map((key, at) => cluster.demand(servers[at], `SET {${key}}${suffix} a`))
+  setAll('old')
+  world.run(1000)
+  const at = nowIn(world)
+  setAll('new')
+  const { stdout } = await holdfast(world, ['restore', '--at', at, '-u', `${servers[0].host}:6379`])
+  expect(stdout.match(/Restored 0 keys .*, and deleted 1 new key/g)).toHaveLength(2)
+})
+
+const WAYS_TO_DELETE = [
+  ...['DEL %', 'UNLINK %', 'GETDEL %', 'EXPIRE % 0', 'PEXPIREAT % 1', 'EXPIRE % -1 LT', 'GETEX % PXAT 1'],
+  ...[
+    'SET % v PXAT 1',
+    'DELEX % IFEQ old',
+    'SINTERSTORE % none',
+    "EVAL return(redis.call('del',KEYS[1])) 1 %",
+  ],
+]
+const NO_DELETIONS = [
+  'DELEX % IFEQ other',
+  'EXPIRE % 9000',
+  'SET % v XX',
+  'GETEX %',
+  'HDEL % wrong-type',
+  'LPOP %',
+]
+
+test('what is deleted after a flush stays deleted, also on the next primary', async () => {
+  const { trio, world, servers, send, keys } = scene('quorum-writes receipt', 3)
+  const lines = [...WAYS_TO_DELETE, ...NO_DELETIONS].map((line, at) => line.replace('%', `k${at + 10}`))
+  send(`MSET ${lines.map((_, at) => `k${at + 10} old`).join(' ')}`, 'SADD tokens revoked valid', 'FLUSHALL')
+  const next = servers[1]
+  trio.elect(next)
+  world.run(200)
+  trio.demand(next, ...lines, 'SREM tokens revoked')
+  const undone = await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${next.host}:6379`])
+  expect(undone.code, undone.stderr).toBe(0)
+  expect(keys(next)).toEqual([
+    ...NO_DELETIONS.map((_, at) => `k${at + 10 + WAYS_TO_DELETE.length}`),
+    'tokens',
+  ])
+  expect(trio.ask(next, 'SMEMBERS tokens')).toBe('*1\r\n$5\r\nvalid')
+})
+
+test('a key that is deleted while the undo is under way stays deleted', async () => {
+  const { trio, world, servers, send, keys } = scene()
+  send('MSET session old kept old', 'FLUSHALL')
+  const application = trio.connect(servers[0])
+  // By then the tool has read the log.
+  world.onNote.add((_, line) => line.startsWith('The backup has') && application.send('DEL session'))
+  await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${servers[0].host}:6379`])
+  expect([application.replies, keys()]).toEqual([[':0'], ['kept']])
+})
