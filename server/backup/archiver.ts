@@ -80,6 +80,8 @@ export class Archiver {
   /** The process, or its site's active time, is about to end: segments leave at once. */
   isHurried = false
   isSnapshotting = false
+  /** It only continues the log (`bridge.ts`), and leaves snapshots and retention to the appointed one. */
+  isBridge: boolean
   upkeep: Upkeep = NO_UPKEEP
   private readonly parts: ArchiverParts
   private readonly server: Server
@@ -102,7 +104,14 @@ export class Archiver {
    * @param isPressing the snapshot begins at once, as it must before the waiting writes of a site that has
    *   just become active
    */
-  constructor(parts: ArchiverParts, shard: string, progress: Progress | null, isPressing: boolean) {
+  constructor(
+    parts: ArchiverParts,
+    shard: string,
+    progress: Progress | null,
+    isPressing: boolean,
+    isBridge: boolean,
+  ) {
+    this.isBridge = isBridge
     const lane = (): Lane => new Lane(parts.store, parts.turns)
     this.parts = parts
     this.server = parts.engine.server
@@ -198,6 +207,8 @@ export class Archiver {
     const persistently = <T>(step: () => Task<T>): Task<T> => lane.retrying(step, SEGMENT_RETRY_MAX_MS)
     const beginning = this.beginning()
     if (progress !== null) this.snapshot = yield* persistently(() => this.find(lane, progress.snapshotMs))
+    if (this.snapshot === null) this.advance()
+    yield* lane.until(() => this.snapshot !== null || !this.isBridge)
     yield* persistently(() => this.registration.update())
     if (this.snapshot === null) yield* persistently(() => this.folder.record(beginning))
     for (let dueAt = 0; ;) {
@@ -250,7 +261,7 @@ export class Archiver {
     const { turns } = this.parts
     const lane = this.lanes.snapshots
     // We wait for the first segment, so that no snapshot is made for a store that does not work.
-    yield* lane.until(() => isPressing || this.segments > 0)
+    yield* lane.until(() => !this.isBridge && (isPressing || this.segments > 0))
     for (;;) {
       const checkAt = turns.nowMs() + CHECK_MS
       yield* lane.until(() => this.isSnapshotDue() || turns.nowMs() >= checkAt)
@@ -350,6 +361,7 @@ export class Archiver {
     const { logger } = this.server
     const lane = this.lanes.retention
     const limits = (): string => `${retentionOf(this.server)} ${limitsOf(this.server, 'size')}`
+    yield* lane.until(() => !this.isBridge)
     for (let isSettled = false, retryAt = this.since + STAND_IN_MS, giveWayAt = 0, last = limits(); ;) {
       const isOwed = (): boolean => (!isSettled || this.problem !== '') && turns.nowMs() >= retryAt
       const mustGiveWay = (): boolean => this.lackBytes > 0 && turns.nowMs() >= giveWayAt

@@ -23,25 +23,25 @@ import { FileDisk, type FileThreads } from '../persistence/files/file-disk.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
 import type { Background } from '../scheduler/background.ts'
 import type { ShutdownStep } from '../scheduler/shutdown-step.ts'
-import { runTask, type Task } from '../scheduler/task.ts'
+import type { Task } from '../scheduler/task.ts'
 import { Archiver, type ArchiverParts } from './archiver.ts'
+import { Bridge } from './bridge.ts'
 import { BufferBound } from './buffer-bound.ts'
 import { HeldLog } from './held-log.ts'
 import { FolderChoice } from './identity.ts'
 import { Lane } from './lane.ts'
-import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
+import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { type LocalBackups, Marker, type MarkerParts } from './marker.ts'
 import { Misses } from './misses.ts'
 import { OwnDisk } from './own-disk.ts'
 import { demandedMs, ownRetention } from './reach.ts'
-import type { Peer } from './registration.ts'
+import { peersIn, recordJoin } from './registration.ts'
 import { isExactCopy, isFitToArchive, Reporter } from './reporter.ts'
 import { claimant } from './slot-claim.ts'
 import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
 import { Spool } from './spool.ts'
 import { type BackupStatus, NO_UPKEEP } from './status.ts'
 import type { StorePort } from './store.ts'
-import { StoredFolder } from './stored-folder.ts'
 import { Troubles } from './troubles.ts'
 
 /** The time between two marks while there are writes. */
@@ -83,6 +83,7 @@ export class Backups implements LocalBackups {
   private restorableMs = 0
   private lastClockMs = 0
   private readonly buffer: BufferBound
+  private readonly bridge = new Bridge()
   /** A shutdown has made its last upload, so no archiver may start again. */
   private isClosed = false
   /** Whether another site is the active one, and when that was last so. */
@@ -101,7 +102,7 @@ export class Backups implements LocalBackups {
       ...parts,
       store,
       disk: null,
-      peers: () => this.peers(),
+      peers: () => peersIn(cluster, this.shard),
       siteRole: () => parts.quorum.memberState.site && (this.isResting ? 'left' : 'active'),
       folderChoice: new FolderChoice(server, files, ports.process.hostName, cluster !== null),
       held: this.held,
@@ -271,21 +272,6 @@ export class Backups implements LocalBackups {
     return shard && shard + this.parts.folderChoice.suffix
   }
 
-  /**
-   * The folders of the cluster's other shards. Only primaries count, as a replica may not know its folder
-   * yet.
-   */
-  private peers(): Peer[] {
-    const others = [...(this.parts.cluster?.state.members.values() ?? [])].filter(
-      ({ isPrimary, shardId }) =>
-        isPrimary && isShardFolder(shardId) && shardId !== shardOf(this.shard ?? ''),
-    )
-    return others.map(({ shardId, backupSuffix, slotCount }) => ({
-      folder: shardId + (backupSuffix ?? ''),
-      isCertain: slotCount > 0 && backupSuffix !== null,
-    }))
-  }
-
   private readonly tick = (): void => {
     const { server } = this
     const isReplica = this.parts.replication.isReplica()
@@ -337,9 +323,13 @@ export class Backups implements LocalBackups {
     this.hasMissedMarks = false
     this.isMarkOutdated = note.timeMs < startedAt && this.nowMs >= startedAt
     if (!this.isMarkOutdated) this.troubles.watchForGap(note)
-    if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(note, end, this.nowMs)
-    if (note.archiver !== this.name || this.archiver?.shard !== this.shard) this.relieve()
-    if (this.archiver === null) this.progress = note.progress
+    this.bridge.take(note, this.mayBridge)
+    // The progress of the new history says nothing of the flushes that a bridge has yet to list.
+    const mark = this.bridge.isOpen ? { ...note, progress: this.progress } : note
+    if (held.offset >= 0 || this.server.replicationLog.covers(end)) held.addMark(mark, end, this.nowMs)
+    const isAsked = note.archiver === this.name || this.bridge.isOpen
+    if (!isAsked || this.archiver?.shard !== this.shard) this.relieve()
+    if (this.archiver === null && !this.bridge.isOpen) this.progress = note.progress
   }
 
   /**
@@ -351,14 +341,7 @@ export class Backups implements LocalBackups {
     const { folderChoice, replication, store, turns } = this.parts
     const hasLed = folderChoice.role === 'host' && isUnsharded(last)
     folderChoice.follow(folder, replication.isReplica(), this.held.last && last)
-    if (!hasLed || folder === last) return
-    const lane = new Lane(store, turns)
-    const fact = { timeMs: this.nowMs, kind: 'into', value: folder } as const
-    runTask(
-      lane.retrying(function* () {
-        yield* new StoredFolder(lane, last).record(fact)
-      }),
-    )
+    if (hasLed && folder !== last) recordJoin(new Lane(store, turns), last, folder, this.nowMs)
   }
 
   /**
@@ -413,6 +396,10 @@ export class Backups implements LocalBackups {
     return this.progress !== null && this.held.hasMarkAt(this.progress.offset) ? this.progress.offset : null
   }
 
+  private get mayBridge(): boolean {
+    return !this.isLocal && this.archived !== null && this.parts.replication.isReplica()
+  }
+
   /** Starts the archiver if the last mark names this server, and releases the log that no archiver needs. */
   private obey(hasRested: boolean): void {
     const { held, shard } = this
@@ -420,13 +407,15 @@ export class Backups implements LocalBackups {
     if (this.archiver?.shard !== shard || isUnfit) this.relieve()
     const mayBegin = !this.isLocal || (isFitToArchive(this.parts) && this.disk.mayBegin)
     const isAppointed = held.last?.archiver === this.name || this.isLeftAlone
-    if (this.archiver === null && isAppointed && mayBegin && shard !== undefined) {
+    if (this.bridge.ends(this.archiver, this.mayBridge) && !isAppointed) this.relieve()
+    if (this.archiver === null && (isAppointed || this.bridge.isOpen) && mayBegin && shard !== undefined) {
       this.server.logger.notice(
         `Backup: this server archives to ${this.isLocal ? 'its own disk' : this.location}.`,
       )
-      this.archiver = new Archiver(this.parts, shard, this.progress, hasRested || this.isLocal)
+      this.archiver = new Archiver(this.parts, shard, this.progress, hasRested || this.isLocal, !isAppointed)
     }
     const { archiver } = this
+    if (archiver !== null && isAppointed) archiver.isBridge = false
     archiver?.tick()
     if (this.isLocal) {
       // Nobody else continues this history.
@@ -482,6 +471,7 @@ export class Backups implements LocalBackups {
   forget(): void {
     this.suspend()
     this.held.clear()
+    this.bridge.close()
     this.progress = null
     this.restorableMs = 0
     this.troubles.history = 'unknown'

@@ -1,18 +1,40 @@
 /** Writes the facts (`facts.ts`) from which `ownership.ts` works out whose folder this is. */
+import type { Cluster } from '../cluster/cluster.ts'
 import type { Server } from '../engine/server.ts'
-import type { Task } from '../scheduler/task.ts'
+import { runTask, type Task } from '../scheduler/task.ts'
 import { type Fact, UNOWNED, valuesOf } from './facts.ts'
 import type { HeldLog } from './held-log.ts'
 import type { FolderChoice } from './identity.ts'
-import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
+import type { Lane } from './lane.ts'
+import { isShardFolder, isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { retentionOf } from './reach.ts'
-import type { StoredFolder } from './stored-folder.ts'
+import { StoredFolder } from './stored-folder.ts'
 
 /** Another shard of the cluster. */
 export interface Peer {
   readonly folder: string
   /** Whether that shard has slots, and we are sure of the name of its folder. Only then is it recorded. */
   readonly isCertain: boolean
+}
+
+/** The cluster's other shards. Only primaries count, as a replica may not know its folder yet. */
+export function peersIn(cluster: Cluster | null, ownFolder = ''): Peer[] {
+  const others = [...(cluster?.state.members.values() ?? [])].filter(
+    ({ isPrimary, shardId }) => isPrimary && isShardFolder(shardId) && shardId !== shardOf(ownFolder),
+  )
+  return others.map(({ shardId, backupSuffix, slotCount }) => ({
+    folder: shardId + (backupSuffix ?? ''),
+    isCertain: slotCount > 0 && backupSuffix !== null,
+  }))
+}
+
+/** Records, in the background, that the primary of `last` has become a replica of that of `folder`. */
+export function recordJoin(lane: Lane, last: string, folder: string, timeMs: number): void {
+  runTask(
+    lane.retrying(function* () {
+      yield* new StoredFolder(lane, last).record({ timeMs, kind: 'into', value: folder })
+    }),
+  )
 }
 
 export interface Owner {

@@ -1,6 +1,7 @@
 /* Undo points among restores, failovers, wrong clocks and a store that fails. */
 import { expect, test } from 'vitest'
 import { LATEST } from '../../../cli/core/flags/times.ts'
+import { Lane } from '../../../server/backup/lane.ts'
 import { Pruning } from '../../../server/backup/retention.ts'
 import { request } from '../world/client.ts'
 import { EPOCH_MS } from '../world/host.ts'
@@ -152,6 +153,7 @@ test('retention that is interrupted at any request leaves a sound store, and the
     ...{ isSole: false, timeline: info().backup_timeline, live: [folder()] },
   }
   const lane = {
+    follow: Lane.prototype.follow,
     *ask(...request) {
       return yield request
     },
