@@ -4,7 +4,7 @@
  */
 import { size } from '../../shared/health/words.ts'
 import { capacityFor } from '../memory/granule.ts'
-import { AUTO } from './directives/backup.ts'
+import { AUTO, backupLocation } from './directives/backup.ts'
 import type { Setup } from './setup.ts'
 
 export interface Contents {
@@ -152,7 +152,7 @@ function shorterHistory(change: Change): string | false {
   // The disk is not asked either, so a size that goes by it counts as the one that it has replaced.
   const bound = (setup: Setup) =>
     setup.text(name) === AUTO ? setup.number(name) || 1024 * MIB : setup.limit(name)
-  if (state !== 'new' && before.text('backup-to') !== '')
+  if (state !== 'new' && backupLocation(before) !== '')
     return fallsBelow(change, Number.POSITIVE_INFINITY, bound) && 'delete the backups beyond it for good'
   if (name === 'backup-max-size') return fallsBelow(change, MIB) && 'leave no room for a history'
   return /^\d{1,3}$/.test(after.text(name)) && 'keep hardly any history: without a unit it counts seconds'

@@ -1,5 +1,5 @@
 /**
- * What clients have deleted since a flush. `--merge` leaves that out: the value from before the flush had
+ * What clients have deleted since a flush. An undo leaves that out: the value from before the flush had
  * been superseded, like that of a key which still exists. The log is only read, not run, so a key also counts
  * if it has merely lost members. The target has such a key, and keeps it anyway.
  *
@@ -22,6 +22,7 @@ import { encodeRequest } from '../../../shared/resp/request.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { withProgress } from '../../core/output/progress.ts'
 import { bytesOf, Replay } from './replay.ts'
+import type { Route, ShardHistory } from './shard-history.ts'
 import type { Turn } from './terms.ts'
 
 /** The names are on the heap. */
@@ -120,29 +121,40 @@ export class Deletions implements EntryTaker {
     }
   }
 
-  /** Returns whether the log reaches back to the turn's beginning. */
+  /** Reads all the log that there is of a turn. Returns whether it has no gap. */
   private async read({ history, sinceMs, untilMs }: Turn, quiet: boolean): Promise<boolean> {
-    const end = await history.pointAt(untilMs)
-    if (end === null || end.damage !== null || end.timeMs < sinceMs) return false
-    // A snapshot says which database the log has selected.
-    const route = await history.routeTo(end, sinceMs)
+    const slackMs = this.isAfterFlush ? FIRST_SNAPSHOT_MS : 0
+    const routes: Route[] = []
+    let reachesBack = false
+    for (let endMs = untilMs; !reachesBack;) {
+      const end = await history.pointAt(endMs)
+      if (end === null || end.damage !== null || end.timeMs < sinceMs) break
+      // A snapshot says which database the log has selected.
+      const route = await history.routeTo(end, sinceMs)
+      const { offset, timeMs, upload } = route.snapshot!
+      // A snapshot has the time of the next mark, and its upload that of the last.
+      const isAtMark = offset === route.pieces[0]!.segment.start
+      reachesBack = isAtMark ? Number.parseInt(upload, 10) <= sinceMs + slackMs : timeMs <= sinceMs
+      routes.unshift(route)
+      endMs = Math.min(endMs, route.pieces[0]!.segment.firstMs) - 1
+    }
+    this.isAfterFlush = false
+    for (const route of routes) await this.follow(history, route, sinceMs, quiet)
+    return reachesBack && routes.length === 1
+  }
+
+  private async follow(history: ShardHistory, route: Route, sinceMs: number, quiet: boolean): Promise<void> {
     const replay = await Replay.open(history, route)
     const reader = new AofReader(this)
-    const { bytes: skipped, offset, timeMs, upload } = route.snapshot!
     this.engine = replay.engine
     this.db = replay.content.db
-    const slackMs = this.isAfterFlush ? FIRST_SNAPSHOT_MS : 0
-    this.isAfterFlush = false
     const label = `Reading the log${history.ofShard} since the flush`
-    await withProgress({ label, total: bytesOf(route) - skipped, quiet }, async advance => {
+    await withProgress({ label, total: bytesOf(route) - route.snapshot!.bytes, quiet }, async advance => {
       for await (const { untilMs, bytes } of replay.intervals()) {
         this.isAfterFlush ||= untilMs >= sinceMs
         reader.push(bytes, bytes.length)
         advance(reader.size)
       }
     })
-    // A snapshot has the time of the next mark, and its upload that of the last.
-    const isAtMark = offset === route.pieces[0]!.segment.start
-    return isAtMark ? Number.parseInt(upload, 10) <= sinceMs + slackMs : timeMs <= sinceMs
   }
 }

@@ -30,10 +30,10 @@ export interface Written extends Rebuilt {
 
 /** @param recipient of a restore; its `rewind` takes back what the sink has got */
 export function writeMoment(
-  flags: BackupsFlags & { readonly merge?: boolean },
+  flags: BackupsFlags,
   target: () => Target,
   sink: RdbSink,
-  recipient?: Recipient & { rewind(): void },
+  recipient?: Recipient & { readonly merges: boolean; rewind(): void },
 ): Promise<Written> {
   const { match, partial: isPartial = false, quiet = false } = flags
   const mayBypass = recipient !== undefined
@@ -42,7 +42,7 @@ export function writeMoment(
     filter: keyFilter(match),
     isPartial,
     mayBypass,
-    merges: flags.merge === true,
+    merges: recipient?.merges === true,
     quiet,
   }
   const seeksData = !flags.beforeFlush && readTime(flags.at ?? 'latest') === LATEST

@@ -12,7 +12,7 @@ import { LATEST, readTime } from '../../core/flags/times.ts'
 import { warn } from '../../core/output/output.ts'
 import type { Recipient } from '../backups/choice.ts'
 import type { Written } from '../backups/write-moment.ts'
-import type { RestoreFlags } from './flags.ts'
+import { keepsExisting, type RestoreFlags } from './flags.ts'
 
 export interface Origin {
   /** The argument that names the target. */
@@ -93,7 +93,11 @@ function momentOrigin(targetArgument: string | undefined, flags: RestoreFlags): 
     const { writeMoment } = await import('../backups/write-moment.ts')
     let written!: Written
     const file = await temporaryFile('the backup', async (sink, rewind) => {
-      written = await writeMoment(flags, () => target, sink, { ...recipient, rewind })
+      written = await writeMoment(flags, () => target, sink, {
+        ...recipient,
+        merges: keepsExisting(flags),
+        rewind,
+      })
     })
     if (!flags.quiet) warn(`The backup has ${written.text}.`)
     return { ...written, file }

@@ -28,13 +28,17 @@ async function archived(server) {
 }
 
 async function archiving(config = '', store = newStore()) {
-  const server = await startHoldfast({ config: `backup-to ${store}\n${config}` })
+  const server = await startHoldfast({ config: `backup-to ${store}\nrepl-diskless-sync-delay 0\n${config}` })
   await archived(server)
   return server
 }
 
 async function archivingCluster(store) {
-  const nodes = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast', ['--backup-to', store])))
+  const nodes = await Promise.all(
+    [0, 1].map(() =>
+      ClusterServer.start('holdfast', ['--backup-to', store, '--repl-diskless-sync-delay', '0']),
+    ),
+  )
   await formCluster(nodes, 2)
   for (const { process } of nodes) await archived(process)
   return nodes.map(({ process }) => process)
@@ -109,7 +113,8 @@ withRepeats(
   ['--at latest --replace', '--from STORE --replace', '--before-flush --replace', '--at 0s-ago --replace'],
 )('an interrupted restore %s is typed again', async line => {
   const store = newStore()
-  const server = await archiving('', store)
+  // Without a snapshot to compare with, even the keys that have not changed are written.
+  const server = await archiving('rename-command SYNC ""', store)
   const digest = await digestOf(server, fill(2000), 'SADD refused 1')
   const before = await digestOf(server, line.includes('flush') ? 'FLUSHALL' : 'PING')
   await archived(server)

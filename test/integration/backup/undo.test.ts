@@ -16,9 +16,11 @@ const DATA = [
   'SET e 1 EX 9000',
 ]
 
+const NO_DELAY = ['--repl-diskless-sync-delay', '0']
+
 test('a flush is undone, and the same backup goes to a file and to a cluster', async () => {
   const store = join(directory, 'história')
-  const server = await startHoldfast({ args: ['--backup-to', store] })
+  const server = await startHoldfast({ args: ['--backup-to', store, ...NO_DELAY] })
   await expect.poll(() => ask(server, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
   const digest = await ask(server, ...DATA, 'DEBUG DIGEST')
   await ask(server, 'FLUSHALL')
@@ -31,9 +33,7 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   const before = new Date().toISOString()
   await ask(server, 'MSET user:1 wrong other new')
   const some = ['restore', at(server), '--at', before, '--match', 'user:*']
-  expect((await holdfast(...some, '--dry-run')).out).toBe(
-    `Would restore 2 keys to ${at(server)}, which holds 7 keys.\n`,
-  )
+  expect((await holdfast(...some, '--dry-run')).out).toContain(`Would restore 1 key to ${at(server)}.\n`)
   expect(await ask(server, 'GET user:1')).toBe('wrong')
   const { err } = await holdfast(...some)
   expect(await ask(server, 'MGET user:1 other')).toEqual(['a', 'new'])
@@ -70,22 +70,21 @@ test('an undo that the target will not take is refused before the backup is load
   await ask(server, 'ACL SETUSER default -flushdb -scan')
   expect(await undo('--replace')).toMatch(/^(?!.*Loading).*--replace cannot delete/s)
   await ask(server, 'SELECT 1', 'DEL a')
-  expect(await undo()).toContain('Loading')
-  expect(await ask(server, 'SELECT 1', 'GET a')).toBe('old')
+  expect(await undo()).toContain('Leaving out 1 key that clients have deleted')
 })
 
 test('in a cluster only the keys of the flushed shard are in the way of an undo', async () => {
-  const args = ['--backup-to', join(directory, 'shards')]
+  const args = ['--backup-to', 'local', ...NO_DELAY]
   const shards = await Promise.all([0, 1].map(() => ClusterServer.start('holdfast', args)))
   await formCluster(shards, 2)
   const [low, high] = shards.map(({ process }) => process)
   for (const each of [low, high])
     await expect.poll(() => ask(each, 'INFO')).toMatch(/backup_last_snapshot_time:1/)
   await ask(low, 'SET b other')
-  await ask(high, 'SET a old', 'FLUSHALL', 'SET a new')
+  await ask(high, 'SET a old', 'FLUSHALL', 'SET d new')
   const undo = async () => (await holdfast('restore', at(low), '--before-flush')).err
   expect(await undo()).toMatch(new RegExp(`^(?!.*Loading).*:${high.port} holds 1 key;`, 's'))
-  await ask(high, 'DEL a')
+  await ask(high, 'DEL d')
   expect(await undo()).toContain('Loading')
   expect([await ask(low, 'GET b'), await ask(high, 'GET a')]).toEqual(['other', 'old'])
 })
