@@ -454,7 +454,7 @@ export class Backups implements LocalBackups {
     this.held.giveUp()
   }
 
-  /** After CLUSTER RESET, or for another store. What follows begins a history, and does not break off this one. */
+  /** After CLUSTER RESET, or for another store. What follows begins a history, which is no gap. */
   private leaveShard(): void {
     this.forget()
     this.troubles.lastGapMs = 0

@@ -21,7 +21,7 @@ export class BufferBound {
   private readonly server: Server
   private readonly held: HeldLog
   private readonly turns: Turns
-  /** While the buffer is exceeded: the smallest size of the held log since then, and when it had that size. */
+  /** While the buffer is exceeded: the smallest size of the held log since then, and its time. */
   private burst: { readonly bytes: number; readonly at: number } | null = null
 
   constructor(server: Server, held: HeldLog, turns: Turns) {

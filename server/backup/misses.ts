@@ -22,9 +22,9 @@ const DELETES = /^(del|unlink|getdel|restore|bitop|sort|georadius(bymember)?|.*s
 /** What these remove depends on the value, so they are noted as they are. */
 const REMOVES: ReadonlySet<string> = new Set(
   wordsOf(`
-    delex delifeq hdel hgetdel srem zrem zremrangebylex zremrangebyrank zremrangebyscore lrem ltrim xdel xdelex
-    xtrim xack xackdel json.del json.forget json.clear json.arrtrim vrem ts.del cf.del ardel ardelrange
-    ft.sugdel hexpireat hpexpireat sexpireat spexpireat`),
+    delex delifeq hdel hgetdel srem zrem zremrangebylex zremrangebyrank zremrangebyscore lrem ltrim xdel
+    xdelex xtrim xack xackdel json.del json.forget json.clear json.arrtrim vrem ts.del cf.del ardel
+    ardelrange ft.sugdel hexpireat hpexpireat sexpireat spexpireat`),
 )
 /** These remove fields or members at once if their time is 0. */
 const EXPIRES_PARTS = /^[hs]p?expire$/
@@ -93,7 +93,7 @@ export class Misses {
     client.logged = server.replicationLog.end
   }
 
-  /** During a restore the log has evictions that a second try must undo, so a client's deletion is noted too. */
+  /** A second try of a restore undoes the evictions of the first, so it needs notes of clients' deletions. */
   private deletionOf(entry: CommandEntry, args: Args): Word[] | null {
     const isRestoring = this.watchUntilMs > 0 || this.engine.server.metadata.count('restore') > 0
     const keys = isRestoring ? this.missing(entry, args) : []

@@ -140,7 +140,7 @@ export class Pruning {
     throw new StoreError(`Another primary archives to ${this.own.name} too, or a clock was set back`)
   }
 
-  /** Deletes the spans that `plan` does not keep. Returns the end of the last hole, and the size of the rest. */
+  /** Deletes the spans that `plan` does not keep. Returns the end of the last hole, and the size left. */
   private *thin(
     spans: readonly Span[],
     facts: readonly Fact[],

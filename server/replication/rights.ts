@@ -48,7 +48,7 @@ export function mayReadLog(server: Server, client: Client): boolean {
   return userIs(server, client, user => user.mayRun('psync'))
 }
 
-/** Whether the running request may read the backups or say where they go. They have all keys there ever were. */
+/** Whether the running request may read the backups, which have all keys, or say where they go. */
 export function mayHandleBackups(server: Server, client: Client, args: Args): boolean {
   const readsAll = (user: User): boolean => user.readsAllKeys(client.lastCommand!, args, EVERY_DATABASE)
   return mayReadLog(server, client) && userIs(server, client, readsAll)

@@ -1,7 +1,8 @@
 /**
- * The histories on the servers' own disks, read as one store (server/commands/replication/replconf-backup.ts).
- * All servers of a shard archive the same log under the same marks, so their segments fit together like those
- * of archivers that take turns. What one lacks, because it was down or has a new disk, comes from another.
+ * The histories on the servers' own disks, read as one store. All servers of a shard archive the same log
+ * under the same marks, so their segments fit together like those of archivers that take turns. What one
+ * lacks, because it was down or has a new disk, comes from another.
+ * server/commands/replication/replconf-backup.ts has the requests.
  */
 import { type Listed, StoreError } from '../../../server/backup/store.ts'
 import { Session, textOf } from '../../core/connect/session.ts'

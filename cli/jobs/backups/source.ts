@@ -130,7 +130,8 @@ export async function withSource<T>(
     for (const { timeline, timeMs } of flags.timeline === undefined ? heads : []) {
       if (await prefer(histories, timeline, timeMs)) continue
       throw new Mistake(
-        `Seen from here, the backups ${placeText(location)} lack what the target has archived last; see --from.`,
+        `Seen from here, the backups ${placeText(location)} lack what the target has archived last; ` +
+          'see --from.',
       )
     }
     if (isOfOtherSite && !flags.quiet)

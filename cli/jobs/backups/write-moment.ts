@@ -90,7 +90,8 @@ export function writeMoment(
       }
     }
     throw new Mistake(
-      `The backups ${placeText(source.location)} end without keys; "holdfast backups" lists the times for --at.`,
+      `The backups ${placeText(source.location)} end without keys; ` +
+        '"holdfast backups" lists the times for --at.',
     )
   }
   return withSource(history ? { ...flags, history } : flags, target, write, recipient)

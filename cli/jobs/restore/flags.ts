@@ -15,7 +15,7 @@ export function isSelection({ match, onlyDb }: RestoreFlags): boolean {
   return (match ?? onlyDb) !== undefined
 }
 
-/** Whether the flags ask for all data as it was at a time of the target's own history, and for nothing else. */
+/** Whether the flags ask for all data as it was at a time of the target's own history. */
 export function turnsBack(flags: RestoreFlags): boolean {
   const { at, beforeFlush, from, history, partial } = flags
   const isPlain = !beforeFlush && !from && !history && !partial && !overwrites(flags)

@@ -34,10 +34,8 @@ export async function presentOf(destination: Destination, quiet: boolean): Promi
       }),
     )
     if (!(failure instanceof Mistake)) return
-    if (!quiet)
-      warn(
-        `${failure.message.replace(/(, with args | "holdfast import).*/s, '.')} So all its keys count as changed.`,
-      )
+    const why = failure.message.replace(/(, with args | "holdfast import).*/s, '.')
+    if (!quiet) warn(`${why} So all its keys count as changed.`)
     hasValues = false
     rewind()
     await writeNames(session, sink)

@@ -64,8 +64,8 @@ export const backup = [
     kind: text({ check: checkLocation }),
     default: AUTO,
     about:
-      "where [backups](backups.md) go: `s3://bucket/prefix`, a directory, `local` for the servers' own disks, " +
-      'or `""` for none; `auto` is `local` with a `deployment-id` and data files',
+      "where [backups](backups.md) go: `s3://bucket/prefix`, a directory, `local` for the servers' own " +
+      'disks, or `""` for none; `auto` is `local` with a `deployment-id` and data files',
   }),
   directive({
     name: 'backup-s3-endpoint',

@@ -1,4 +1,4 @@
-/* A replica that has just had a full sync lacks the log that waits for the store. Then it becomes the primary. */
+/* A replica becomes the primary just after a full sync, and so lacks the log that waits for the store. */
 import { expect, test } from 'vitest'
 import { LATEST } from '../../../cli/core/flags/times.ts'
 import { deployment } from './deployment.ts'

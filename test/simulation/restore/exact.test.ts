@@ -79,7 +79,7 @@ test('a selection that had no keys then deletes its new ones, unless it merges',
   expect(keys()).toEqual(['kept'])
 })
 
-test('--at alone takes all data and its indexes back, and leaves equal values of every type alone', async () => {
+test('--at alone takes data and indexes back, and leaves equal values of every type alone', async () => {
   const { trio, world, servers, send, restore } = scene()
   const digest = () => dataDigest(servers[0].node.server.keyspace)
   send(...OF_ALL_TYPES, 'COPY h h DB 3', 'FT.CREATE kept SCHEMA f TAG', 'FT.CREATE dropped SCHEMA g TAG')
