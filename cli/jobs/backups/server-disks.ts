@@ -21,6 +21,10 @@ export interface Holder {
 /** A server that keeps no history, which includes Redis, Valkey and releases up to 0.7.0. */
 const HAS_NONE = /keeps no history|Unrecognized REPLCONF option/
 
+/** So many pieces are asked for at once, unless little is left. */
+const PIECES_AHEAD = 8
+const SMALL_BYTES = 64 * 1024
+
 class Disk {
   private readonly holder: Holder
   private session: Session | undefined
@@ -57,10 +61,14 @@ class Disk {
       throw new Mistake(sentence(`${session.where} refused to show its history: ${text}`))
     const bytes = Buffer.allocUnsafe(Number(text))
     for (let filled = 0; filled < bytes.length;) {
-      const piece = await session.call('REPLCONF', 'BACKUP-READ', '')
-      if (piece.kind === 'error' || !('bytes' in piece) || piece.bytes.length === 0)
-        throw new Mistake(`${session.where} has stopped sending ${name}.`)
-      filled += piece.bytes.copy(bytes, filled)
+      // Beyond the end, a piece is empty.
+      const count = bytes.length - filled > SMALL_BYTES ? PIECES_AHEAD : 1
+      const ask = () => Array.from({ length: count }, () => session.call('REPLCONF', 'BACKUP-READ', ''))
+      const before = filled
+      for (const piece of await Promise.all(session.together(ask)))
+        if (piece.kind !== 'error' && 'bytes' in piece) filled += piece.bytes.copy(bytes, filled)
+        else throw new Mistake(sentence(`${session.where} refused to send ${name}: ${textOf(piece)}`))
+      if (filled === before) throw new Mistake(`${session.where} has stopped sending ${name}.`)
     }
     return bytes
   }
