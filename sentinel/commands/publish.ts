@@ -5,6 +5,7 @@
 import { command } from '../../shared/command/command.ts'
 import { isHelloChannel, refusesHello } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { SentinelContext } from '../engine/context.ts'
+import { isStranger } from '../engine/strangers.ts'
 
 export const publish = command<SentinelContext>({
   name: 'PUBLISH',
@@ -24,6 +25,7 @@ export const publish = command<SentinelContext>({
     if (refusesHello(ctx)) return
     reply.integer(1)
     const anonymous = host.users.get(client.user)?.noPassword ?? true
-    sentinel.deliver({ type: 'hello', link: null, text: args.text(2), anonymous })
+    const ofStranger = isStranger(ctx, client)
+    sentinel.deliver({ type: 'hello', link: null, text: args.text(2), anonymous, ofStranger })
   },
 })

@@ -79,6 +79,8 @@ export type Event =
       readonly link: LinkId | null
       readonly text: string
       readonly anonymous?: boolean
+      /** That client must not decide where our passwords go (engine/strangers.ts). */
+      readonly ofStranger?: boolean
     }
   /**
    * A client's `SENTINEL <name> <args...>` that changes state or votes. name is in lower case, one of

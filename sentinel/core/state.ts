@@ -145,6 +145,7 @@ export function createInstance(
     helloConfigEpoch: 0,
     helloMasterHost: '',
     helloMasterPort: 0,
+    helloOfStranger: false,
     masterDown: false,
     lastDownReply: 0,
     lastAskSent: 0,

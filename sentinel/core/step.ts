@@ -65,7 +65,8 @@ function dispatch(step: Step, event: Event): void {
       receiveReply(step, event.request, event.reply)
       break
     case 'hello':
-      if (event.link === null) hearOnPort(step, event.text, event.anonymous === true)
+      if (event.link === null)
+        hearOnPort(step, event.text, event.anonymous === true, event.ofStranger === true)
       else hearOnServer(step, event.link, event.text)
       break
     case 'command':

@@ -212,6 +212,8 @@ export interface Instance {
   helloConfigEpoch: number
   helloMasterHost: string
   helloMasterPort: number
+  /** That hello came from another machine without a password, while we hold one. */
+  helloOfStranger: boolean
   /** Sentinel only: its last reply to IS-MASTER-DOWN-BY-ADDR. */
   masterDown: boolean
   lastDownReply: number

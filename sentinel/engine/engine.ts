@@ -20,6 +20,7 @@ import { SentinelContext } from './context.ts'
 import { Discovery } from './discovery.ts'
 import { SentinelHost } from './host.ts'
 import type { Asked, Sentinel } from './sentinel.ts'
+import { refuseStranger } from './strangers.ts'
 
 const { closeAfterReply, closed, blocked, replySkip, replySkipNext, subscribed, unauthenticated, limited } =
   clientState
@@ -190,7 +191,7 @@ export class SentinelEngine {
     if (client.has(subscribed) && !client.resp3 && !WHILE_SUBSCRIBED.has(entry.name)) {
       return whileSubscribed(entry.name)
     }
-    return null
+    return refuseStranger(this.ctx, client, entry, args)
   }
 
   private unknown(args: Args): string {

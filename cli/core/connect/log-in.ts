@@ -39,6 +39,9 @@ async function offerLogins(peer: Questioner, address: Address, kind: Kind, targe
   if (own.length > 0 && denied === null) return own[0]
   const greeting = await greet(peer, 'PING')
   if (greeting === null || !greeting.startsWith('NOAUTH')) {
+    // A sentinel without a password takes changes from those who know the servers' password.
+    const [ofServers] = own.length === 0 && kind === 'sentinel' ? given(server) : []
+    if (ofServers?.password) await authenticate(peer, { ...ofServers, user: 'default' })
     if (denied === null) return
     // The user of one kind need not exist on a process of the other kind that is open to all.
     const error = kind === 'server' ? '' : await peer.errorOf('SENTINEL', 'MYID')

@@ -42,8 +42,9 @@ export function followPeer(step: Step, master: Master, peer: Instance): void {
   if (!replacesOurs(step, master, host, port, epoch)) return
   if (findReplica(step.state, master, host, port)?.deployment?.isStranger) return askServers(step, master)
   // We were away while every server was replaced by one at a new address. None that we know is left to bear
-  // the hello out, so when all of them are down, the peer's word is enough.
-  if (isOfTheSet(step, master, host, port) || serversOf(master).every(({ sdown }) => sdown)) {
+  // the hello out, so when all of them are down, the word of a peer that has logged in is enough.
+  const isOnlyWitness = !peer.helloOfStranger && serversOf(master).every(({ sdown }) => sdown)
+  if (isOfTheSet(step, master, host, port) || isOnlyWitness) {
     adopt(step, master, peer, host, port, epoch)
     return
   }

@@ -37,8 +37,8 @@ const MESSAGE_MAX = 4096
 /** A sender that stays unproven for this long is named in the log, ms. */
 const UNPROVEN_MS = 10_000
 
-/** A client's PUBLISH to us. anonymous: the client has shown no password. */
-export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
+/** A client's PUBLISH to us. anonymous: it has shown no password. ofStranger: and it is on another machine. */
+export function hearOnPort(step: Step, text: string, anonymous: boolean, ofStranger: boolean): void {
   if (text.startsWith(IS_BUSY)) return noteBusy(step, text.slice(IS_BUSY.length))
   if (text.startsWith(WITHDRAWN)) return noteWithdrawal(step, text.slice(WITHDRAWN.length))
   const badge = parseBadge(text)
@@ -50,9 +50,9 @@ export function hearOnPort(step: Step, text: string, anonymous: boolean): void {
     step.warnRarely('anonymous hello', `${senderOf(hello)} is not added: ${why}`)
     return
   }
-  if (badge !== null) return hearBadge(step, master, badge, true)
+  if (badge !== null) return hearBadge(step, master, ofStranger ? { ...badge, record: null } : badge, true)
   if (!admits(step, master, hello)) return
-  const peer = believe(step, master, hello)
+  const peer = believe(step, master, hello, ofStranger)
   peer.lastHelloReceived = step.now
   leaderGreeted(step, master, peer)
 }
@@ -110,7 +110,7 @@ function isUsable(step: Step, hello: Hello): boolean {
 }
 
 /** Returns the sender. */
-function believe(step: Step, master: Master, hello: Hello): Instance {
+function believe(step: Step, master: Master, hello: Hello, ofStranger = false): Instance {
   const peer = findOrAddPeer(step, master, hello)
   if (master.unproven === hello.runId) master.unproven = ''
   raiseEpoch(step, master, hello.currentEpoch)
@@ -118,6 +118,7 @@ function believe(step: Step, master: Master, hello: Hello): Instance {
   peer.helloConfigEpoch = hello.configEpoch
   peer.helloMasterHost = hello.masterHost
   peer.helloMasterPort = hello.masterPort
+  peer.helloOfStranger = ofStranger
   followPeer(step, master, peer)
   return peer
 }

@@ -94,9 +94,9 @@ export class TestPort {
     }
   }
 
-  connect(): [Client, Wire] {
+  connect(addr = '127.0.0.1:1'): [Client, Wire] {
     const wire = new Wire()
-    const client = this.sentinel.clients.add(wire, '127.0.0.1:1', '127.0.0.1:2', false, 1_000_000)
+    const client = this.sentinel.clients.add(wire, addr, '127.0.0.1:2', false, 1_000_000)
     return [client, wire]
   }
 

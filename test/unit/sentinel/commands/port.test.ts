@@ -1,5 +1,6 @@
 /* How requests become replies: order, refusals, and replies that the core sends later. */
 import { describe, expect, test } from 'vitest'
+import { addMaster } from '../../../../sentinel/core/state.ts'
 import { clientState } from '../../../../shared/client/client.ts'
 import { TestPort } from './fixture.ts'
 
@@ -106,7 +107,9 @@ describe('commands', () => {
     expect(port.send(client, 'PUBLISH __sentinel__:hello x,y', 'PUBLISH a b')).toBe(
       ':1\r\n-ERR Only HELLO messages are accepted by Sentinel instances.\r\n',
     )
-    expect(port.events).toEqual([{ type: 'hello', link: null, text: 'x,y', anonymous: true }])
+    expect(port.events).toEqual([
+      { type: 'hello', link: null, text: 'x,y', anonymous: true, ofStranger: false },
+    ])
   })
 
   test('SHUTDOWN with its options', () => {
@@ -151,5 +154,51 @@ describe('commands', () => {
     expect(port.send(client, 'SENTINEL PENDING-SCRIPTS')).toMatch(
       /^\*1\r\n%5\r\n\$4\r\nargv\r\n\*2\r\n\$2\r\n\/s\r\n/,
     )
+  })
+})
+
+describe('a sentinel without a password that holds auth-pass', () => {
+  function scene(authPass: string | null = 'secret', requirepass = '') {
+    const port = new TestPort(requirepass)
+    addMaster(port.sentinel.state, 'm', '10.0.0.1', 6379, 2, 0)
+    port.sentinel.state.masters.get('m')!.authPass = authPass
+    port.core = event => event.type === 'command' && port.engine.answer(event.client, { status: 'OK' })
+    const from = (addr: string, ...lines: string[]) => port.send(port.connect(addr)[0], ...lines)
+    return { port, from }
+  }
+  const RELOCATE = 'SENTINEL RELOCATE m 10.0.0.9 6379'
+
+  test.each([
+    RELOCATE,
+    'SENTINEL REMOVE m',
+    'SENTINEL MONITOR n 10.0.0.9 6379 1',
+    'SENTINEL SET m quorum 1',
+    'SENTINEL CONFIG SET announce-ip 10.0.0.9',
+    'ACL SETUSER default >mine',
+  ])('takes %s only from its machine, or from who knows that password', line => {
+    const { from } = scene()
+    expect(from('10.0.0.9:1', line)).toMatch(/^-DENIED .* Set requirepass/)
+    expect(from('10.0.0.9:1', 'AUTH default guess', line)).toMatch(/^\+OK\r\n-DENIED/)
+    expect(from('10.0.0.9:1', 'AUTH default secret', line)).toBe('+OK\r\n+OK\r\n')
+    expect(scene().from('127.0.0.1:1', line)).toBe('+OK\r\n')
+  })
+
+  test('answers questions of everybody, except for its sentinel-pass', () => {
+    const { port, from } = scene()
+    expect(from('10.0.0.9:1', 'SENTINEL GET-MASTER-ADDR-BY-NAME m')).toContain('10.0.0.1')
+    expect(from('10.0.0.9:1', 'SENTINEL CONFIG GET *')).toContain('announce-ip')
+    port.sentinel.state.sentinelPass = 'of peers'
+    expect(from('10.0.0.9:1', 'SENTINEL CONFIG GET *')).toMatch(/^-DENIED/)
+  })
+
+  test('marks the hellos of strangers', () => {
+    const { port, from } = scene()
+    for (const addr of ['10.0.0.9:1', '127.0.0.1:1']) from(addr, 'PUBLISH __sentinel__:hello x')
+    expect(port.events).toMatchObject([{ ofStranger: true }, { ofStranger: false }])
+  })
+
+  test('is unlike one that holds nothing, or that has a password', () => {
+    expect(scene(null).from('10.0.0.9:1', RELOCATE)).toBe('+OK\r\n')
+    expect(scene('secret', 'own').from('10.0.0.9:1', 'AUTH own', RELOCATE)).toBe('+OK\r\n+OK\r\n')
   })
 })

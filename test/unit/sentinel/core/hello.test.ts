@@ -78,6 +78,16 @@ describe('a hello', () => {
     expect([...core.master.sentinels.values()].map(peer => peer.host)).toEqual(['10.0.2.2', '10.0.2.3'])
   })
 
+  test.each([
+    [true, '10.0.0.1'],
+    [false, '10.0.0.9'],
+  ])('of a stranger (%s) names no unknown primary, even if all servers are down', (ofStranger, host) => {
+    const core = new Core()
+    for (const server of [core.master.primary, ...core.master.replicas.values()]) server.sdown = true
+    core.event({ type: 'hello', link: null, text: `10.0.2.2,26379,${PEER},1,m,10.0.0.9,6379,1`, ofStranger })
+    expect(core.master.primary.host).toBe(host)
+  })
+
   test('whose sender never proves itself is named in the log once', () => {
     const core = new Core()
     const link = core.master.primary.pubsub.id
