@@ -47,7 +47,7 @@ import { formatMark, markOf, overwriteFile, repairTorn } from './durable-file.ts
 
 /** A state file contains passwords, which the configuration file may hide from other users. */
 const STATE_MODE = 0o600
-const CONFIG_MODE = 0o644
+const CONFIG_MODE = 0o640
 const WAY_OUT = 'Remove both while no failover is under way, and this sentinel starts from its configuration.'
 const WRITE_BITS = 0o222
 
@@ -185,7 +185,7 @@ export class ConfigFile implements StateFile {
     if (text === null) return false
     if (this.isConfigLost) return true
     const bits = await stat(path).then(
-      ({ mode }) => mode & 0o777,
+      ({ mode }) => mode & 0o770,
       () => STATE_MODE,
     )
     this.isConfigLost = await isDamaged(path, found => faultOfConfig(found, { text, mark }), this.warn)

@@ -37,7 +37,7 @@ export interface FileInfo {
  */
 export type OpenMode = 'read' | 'append' | 'create' | 'create-append' | 'create-read' | 'overwrite'
 
-/** Of a new file, less the umask: those of the file `like` if there is one, otherwise `bits`, or 0644. */
+/** Of a new file, less the umask: the owner's and group's of the file `like`, else `bits`, else 0640. */
 export interface Permissions {
   readonly like?: string
   readonly bits?: number | undefined

@@ -1,5 +1,6 @@
 /* Replacing a small file on the real disk, at once and in the background. */
 import {
+  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -39,6 +40,14 @@ describe.each([
     writeFileSync(path, 'old', { mode: 0o600 })
     expect(await replace()).toBeNull()
     expect([readFileSync(path, 'latin1'), statSync(path).mode & 0o777]).toEqual(['new', 0o600])
+  })
+
+  test('neither a new file nor one that was is readable for all', async () => {
+    for (const was of [null, 0o644]) {
+      if (was !== null) chmodSync(path, was)
+      expect(await replace()).toBeNull()
+      expect(statSync(path).mode & 0o007).toBe(0)
+    }
   })
 
   test('nothing is written through a link of either name', async () => {
