@@ -15,14 +15,16 @@ export function provideNodeUser({ host: { users }, store }: Server): void {
     users.set(NODE_USER, ['on', `>${password}`, '~*', '&*', '+@all'])
 }
 
-/** The nodes' user as a file has it. If none of its passwords is `masterauth`, an edit has replaced them. */
+/**
+ * If none of the passwords of the nodes' user is `masterauth`, an edit or CONFIG SET has replaced them. A
+ * rotation adds the new one to the user first, and so keeps both.
+ */
 export function withoutFormerSecret({ host: { users }, logger, store }: Server, user: User): User {
   const password = store.text('masteruser') === NODE_USER ? store.text('masterauth') : ''
   if (password === '' || user.hashes().length === 0 || user.admits(latin1Bytes(password))) return user
   logger.warning(
-    `Shared config: the passwords of the user ${NODE_USER} in this server's files are ignored, because ` +
-      'masterauth is not among them. If other nodes still log in with one, add masterauth to that line as ' +
-      'a further password. Otherwise remove the line.',
+    `Shared config: the passwords of the user ${NODE_USER} are ignored, because masterauth is not among ` +
+      'them. If other nodes still log in with one, give that user both passwords.',
   )
   return users.draft(NODE_USER, ['resetpass', `>${password}`], user) as User
 }

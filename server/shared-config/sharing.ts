@@ -57,7 +57,7 @@ export class Sharing implements SharedUsers {
     this.ctx = replication.wiring.engine.ctx
     this.state = new SharedState(local, scripting, files)
     this.shards = new AntiEntropy(local, cluster, codecOf(this.state, peers))
-    server.store.onChange(['masteruser', 'masterauth'], () => provideNodeUser(server))
+    server.store.onChange(['masteruser', 'masterauth'], () => this.followMasterauth())
   }
 
   /** See `SharedState.load`. */
@@ -66,11 +66,15 @@ export class Sharing implements SharedUsers {
     if (store.text('masteruser') === NODE_USER && store.text('masterauth') === '')
       return `'masteruser ${NODE_USER}' needs a masterauth, which is the same on all servers.`
     const refusal = this.state.load()
+    this.followMasterauth()
+    return refusal
+  }
+
+  private followMasterauth(): void {
     const { users } = this.server.host
     const user = users.get(NODE_USER)
     if (user === undefined) provideNodeUser(this.server)
     else users.restore(new Map(users.snapshot()).set(NODE_USER, withoutFormerSecret(this.server, user)))
-    return refusal
   }
 
   cron(): void {

@@ -19,12 +19,19 @@ test('the line that a rewrite has left does not outlast an edit of masterauth', 
   admin(world, server, 'CONFIG REWRITE')
   restart(world, server, config => config.replace('inner', 'fresh'))
   expect(valid()).toEqual(['fresh'])
-  expect(server.log.join()).toMatch(/passwords of the user holdfast-node .* are ignored/)
+  expect(server.log.join()).toMatch(/passwords of the user holdfast-node are ignored/)
+})
+
+test('CONFIG SET masterauth ends the old secret at once', () => {
+  const { world, server, valid } = scene()
+  admin(world, server, 'CONFIG SET masterauth fresh')
+  expect(valid()).toEqual(['fresh'])
 })
 
 test('both secrets stay valid through a restart in the middle of a rotation', () => {
   const { world, server, valid } = scene()
   admin(world, server, 'ACL SETUSER holdfast-node >fresh', 'CONFIG SET masterauth fresh', 'CONFIG REWRITE')
+  expect(valid()).toEqual(['inner', 'fresh'])
   restart(world, server)
   expect(valid()).toEqual(['inner', 'fresh'])
   expect(server.log.join()).not.toContain('are ignored')

@@ -79,13 +79,16 @@ describe('passwords', () => {
     expect([early.ask('GET k'), late.ask('GET k')]).toEqual(['$1\r\nv', null])
   })
 
-  test("Redis's one password for everything locks nobody out, even if only one server gets it", () => {
+  test("Redis's one password for everything locks nobody out, even if one server gets masterauth first", () => {
     const { world, a, b, c, ask, promote } = scene()
-    expect(ask(a, 'CONFIG SET masterauth hush requirepass hush')).toBe('+OK')
+    expect(ask(a, 'CONFIG SET requirepass hush')).toBe('+OK')
+    world.run(200)
+    expect(ask(c, 'CONFIG SET masterauth hush', 'CONFIG REWRITE')).toBe('+OK')
     restart(world, c)
     expect(c.node.replication.linkUp()).toBe(true)
+    for (const each of [a, b]) expect(ask(each, 'CONFIG SET masterauth hush')).toBe('+OK')
     promote(b)
-    expect(ask(b, 'SET k v', 'WAIT 2 1000')).toBe(':2')
+    expect(ask(b, 'AUTH hush', 'SET k v', 'WAIT 2 1000')).toBe(':2')
   })
 
   test("the nodes' user stays local, and takes neither a missing nor a limited user's password", () => {
