@@ -53,10 +53,13 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
 
   // Another user's library may be loaded again as it is. That is no change, so it is not among these.
   const owners = new Map<string, string | null>()
+  /** The owner of each library that the user may change, if it may not name all its functions. */
+  const limitedTo = new Map<string, string | null>()
   for (const [name, digest] of wanted) {
     const present = functions.libraries.get(name)
     const owner = present === undefined ? client.user : ownerOf(metadata, present)
     const isSame = present?.digest === digest
+    limitedTo.set(name, isSame ? owner : client.user)
     if (isGranted(name)) owners.set(name, isSame && change.keepsOwners ? owner : null)
     else if (present === undefined && name.length > NAME_BYTES_MAX) return reply.error(LONG_NAME)
     else if (owner === client.user) owners.set(name, owner)
@@ -80,7 +83,11 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
   ctx.omitRequest()
   logTogether(node, () => {
     node.replication.wiring.engine.propagation.write(client.db, change.logged?.() ?? args)
-    for (const [name, owner] of owners) setOwner(metadata, name, functions.libraries.get(name), owner)
+    for (const [name, owner] of owners) {
+      const library = functions.libraries.get(name)
+      const mayName = library?.functions.keys().every(isGranted)
+      setOwner(metadata, name, library, mayName ? owner : limitedTo.get(name)!)
+    }
     shared?.stamp(names)
   })
   replyAfter(ctx, done => (shared === null ? done(null) : shared.spread(names, done)), change.result)

@@ -1,7 +1,7 @@
 /**
  * Who has loaded a library, if that user is confined to some keys. A function runs with the rights of its
- * caller, so such a user may change only its own libraries. The record names the code as well, so it ends
- * when a release that keeps no owners replaces the library.
+ * caller, so such a user may change only its own libraries, and nobody else calls them. The record names the
+ * code as well, so it ends when a release that keeps no owners replaces the library.
  */
 import type { Metadata } from '../../engine/metadata/metadata.ts'
 import type { Library } from './library.ts'

@@ -61,6 +61,20 @@ test('a library belongs to the confined user that has loaded it, until an admini
   expect([load(6), say('FCALL f 0')]).toEqual([loaded, ':6'])
 })
 
+test.each([
+  ['~shop:*', false],
+  ['~lib', false],
+  ['~lib ~f', false],
+  ['~f ~g', false],
+  ['~lib ~f ~g', true],
+])('others can call the functions that a user with %s has loaded: %s', (rules, isShared) => {
+  const { room, shop, say } = roomWith(rules)
+  const functions = ['f', 'g'].map(name => `redis.register_function('${name}', function() return 1 end)`)
+  room.raw(['FUNCTION', 'LOAD', ['#!lua name=lib', ...functions].join('\n')], shop)
+  expect(say('FCALL f 0')).toBe(':1')
+  expect(room.say('FCALL f 0')).toMatch(isShared ? ':1' : /^-NOPERM .* belongs to another user/)
+})
+
 test("lists have the user's own keys and channels", () => {
   const { room, say } = roomWith('~shop:* %W~drop:* &shop:*', 'MSET shop:1 v drop:1 v billing:1 v')
   room.say('SUBSCRIBE shop:news billing:news', room.connect())
