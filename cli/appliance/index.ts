@@ -5,7 +5,8 @@ import { collect } from '../core/flags/flags.ts'
 import { USUAL } from '../core/local/wording.ts'
 import type { Given } from './up.ts'
 
-type Options = Given & { readonly fromMake?: boolean }
+/** Commander turns `--no-password` into `password: false`. */
+type Options = Omit<Given, 'password'> & { readonly password?: string | false; readonly fromMake?: boolean }
 
 export function addAppliance(program: Command): void {
   const declare = (name: string, description: string) =>
@@ -57,12 +58,19 @@ export function addAppliance(program: Command): void {
     .option('--cert <file>', 'the same with this certificate')
     .option('--key <file>', 'its private key')
     .option('--cacert <file>', 'the CA that has signed it')
-    .option('-a, --password <password>', 'the password of a new appliance (HOLDFAST_PASSWORD)')
+    .option('-a, --password <password>', 'that of a new appliance (HOLDFAST_PASSWORD; default: a random one)')
+    .option('--no-password', 'a new appliance has none, so every user of this machine can use it')
     .option('--sentinel-password <password>', 'another one for its sentinels (HOLDFAST_SENTINEL_PASSWORD)')
-    .option('--set-password', 'give these passwords to an existing appliance')
+    .option('--set-password', 'give these passwords to an existing appliance, or a random one if it has none')
     .option('--user <user>', 'set no password: log in to the servers as this user (HOLDFAST_USER)')
     .option('--sentinel-user <user>', 'the same for the sentinels (HOLDFAST_SENTINEL_USER)')
-    .action(async (options: Options) => (await import('./up.ts')).up(options, wordsOf(options)))
+    .action(async ({ password, ...rest }: Options) => {
+      const login = password === false ? { noPassword: true } : password === undefined ? {} : { password }
+      await (await import('./up.ts')).up({ ...rest, ...login }, wordsOf(rest))
+    })
+  declare('url', 'print the URL of the appliance that "holdfast up" runs, with its password')
+    .option('--only-password', 'print only the password')
+    .action(async (options: Options) => (await import('./url.ts')).url(options))
   declare('down', 'stop the appliance that "holdfast up" runs').action(async (options: Options) =>
     (await import('./down.ts')).down(options.data, wordsOf(options)),
   )

@@ -1,15 +1,19 @@
 /*
- * What `holdfast up` makes of the passwords that the user gives. A new appliance gets them. An existing one
- * keeps its own unless the user says otherwise: the environment may be meant for other servers.
+ * What `holdfast up` makes of the passwords that the user gives. A new appliance gets them, or else a random
+ * one. An existing one keeps its own unless the user says otherwise: the environment may be meant for other
+ * servers.
  */
 
+import { writeFileSync } from 'node:fs'
 import { Mistake } from '../core/errors/mistake.ts'
 import type { TargetFlags } from '../core/flags/flags.ts'
 import type { Login } from '../core/io/address.ts'
 import { accessOf } from '../core/local/access.ts'
+import { openMark } from '../core/local/directory.ts'
 import { keptPartner } from '../core/local/identity.ts'
-import type { Node } from '../core/local/layout.ts'
+import type { Layout, Node } from '../core/local/layout.ts'
 import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
+import { randomPassword } from '../jobs/settings/new-password.ts'
 import type { LastFlags } from './last-flags.ts'
 import {
   arrangeNodeUser,
@@ -22,6 +26,7 @@ import {
 export interface LoginFlags
   extends Pick<TargetFlags, 'user' | 'password' | 'sentinelUser' | 'sentinelPassword'> {
   readonly setPassword?: boolean
+  readonly noPassword?: boolean
 }
 
 const KINDS = ['server', 'sentinel'] as const
@@ -36,9 +41,14 @@ function loginFor(kind: Node['kind'], flags: LoginFlags): Login & { readonly isF
   const name = user ?? process.env[VARIABLES[kind].user] ?? ''
   return {
     user: name === 'default' ? '' : name,
-    password: password ?? process.env[VARIABLES[kind].password] ?? '',
+    password: flags.noPassword ? '' : (password ?? process.env[VARIABLES[kind].password] ?? ''),
     isFlag: password !== undefined,
   }
+}
+
+/** Whether the user has chosen to have no password. */
+function wantsNone({ noPassword, password = process.env.HOLDFAST_PASSWORD }: LoginFlags): boolean {
+  return noPassword === true || password === ''
 }
 
 /**
@@ -50,7 +60,7 @@ export function givenLogins(flags: LoginFlags): Record<Node['kind'], Login[]> {
   if ([server, sentinel].some(({ isFlag, password }) => isFlag && password === '')) {
     throw new Mistake('The password is empty.')
   }
-  if (flags.setPassword && (server.password === '' || server.user !== '' || sentinel.user !== '')) {
+  if (flags.setPassword && (wantsNone(flags) || server.user !== '' || sentinel.user !== '')) {
     throw new Mistake('To set a password, give it with HOLDFAST_PASSWORD or --password, and name no user.')
   }
   const usable = (...logins: Login[]) => logins.filter(({ password }) => password !== '')
@@ -68,21 +78,33 @@ export function passwordStatement(flags: LoginFlags): unknown {
 /**
  * Brings the files up to date, and says what it has changed or left.
  * @param fresh the nodes whose files have just been written
+ * @returns whether it has made up a password
  */
 export function applyPasswords(
-  nodes: readonly Node[],
+  { nodes, dataDirectory }: Layout,
   fresh: readonly Node[],
   flags: LoginFlags,
   words: Words,
   last: LastFlags,
-): void {
+): boolean {
   arrangeNodeUser(nodes, false)
-  const [server = '', sentinel = ''] = KINDS.map(kind => loginFor(kind, flags)).map(({ user, password }) =>
+  const [given = '', sentinel = ''] = KINDS.map(kind => loginFor(kind, flags)).map(({ user, password }) =>
     user === '' ? password : '',
   )
   const isNew = fresh.length === nodes.length
-  const isAsked = flags.password !== undefined && accessOf(nodes).every(({ isOpen }) => isOpen)
+  const before = accessOf(nodes)
+  const isAsked = flags.password !== undefined && before.every(({ isOpen }) => isOpen)
   const isRepeated = last.repeats('password')
+  const isOpen = before.every(({ node, isOpen }) => isOpen || node.kind === 'sentinel')
+  if (flags.noPassword && !isOpen)
+    throw new Mistake('The servers have a password, so nothing was started; leave out --no-password.')
+  if (flags.noPassword || (isNew && wantsNone(flags))) writeFileSync(openMark(dataDirectory), '')
+  if (flags.setPassword && given === '' && !isOpen && !isRepeated)
+    throw new Mistake('To change the password, give the new one with HOLDFAST_PASSWORD or --password.')
+  // The users of an ACL file are the user's own.
+  const isDue = flags.setPassword ? !isRepeated : isNew && before.every(each => each.userFile === undefined)
+  const isMadeUp = given === '' && isOpen && isDue && !wantsNone(flags)
+  const server = isMadeUp ? randomPassword() : given
   if (server !== '' && !isRepeated && (isNew || isAsked || flags.setPassword)) {
     if (keptPartner(nodes) !== null)
       throw new Mistake(
@@ -99,6 +121,7 @@ export function applyPasswords(
   if (!isRepeated) for (const kind of KINDS) checkGiven(kind, nodes, flags, setting(words, 'setPassword'))
   else if (server !== '' && all[0]!.password(all) !== server)
     console.log(last.keeping('the password', flags.setPassword ? undefined : setting(words, 'setPassword')))
+  return isMadeUp
 }
 
 /** Nobody should take a password for set that is not. */
@@ -118,7 +141,8 @@ function checkGiven(kind: Node['kind'], nodes: readonly Node[], flags: LoginFlag
 export function describePasswords(nodes: readonly Node[]): string[] {
   const closed = accessOf(nodes).filter(({ isOpen }) => !isOpen)
   const kinds = KINDS.filter(kind => closed.some(({ node }) => node.kind === kind))
-  return kinds.length === 0 ? [] : [`Clients need a password for the ${kinds.join('s and the ')}s.`]
+  if (kinds.length === 0) return []
+  return [`Clients need a password for the ${kinds.join('s and the ')}s; "holdfast url" prints it.`]
 }
 
 export function explainLock({ kind, name }: Node, settings: Settings, words: Words): string {

@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path'
 import { accessOf } from '../core/local/access.ts'
 import { isFree } from '../core/local/busy-ports.ts'
 import { keptPorts, keptProxyPort, keptShards, supervisorPid } from '../core/local/directory.ts'
-import { controlOffset, host, type Layout, layout, masterName } from '../core/local/layout.ts'
-import { proxyUrl } from '../core/local/local.ts'
+import { controlOffset, type Layout, layout } from '../core/local/layout.ts'
+import { applicationUrl } from '../core/local/local.ts'
 import { SHARD_PROXY_OFFSET } from '../core/local/shard-proxy.ts'
 import { authorityOf } from '../core/local/tls.ts'
 import { commandFor, type Settings, USUAL } from '../core/local/wording.ts'
@@ -36,6 +36,7 @@ export async function offerMove(settings: Settings, flags: Flags): Promise<strin
     commandFor('holdfast', 'up', { ...settings, ...(await portsFor(beside, settings, old)), data: beside }),
     ...[
       ...(isNewProxyPort(flags.proxyPort, old) ? ['--proxy-port', flags.proxyPort!] : []),
+      ...(hasPassword ? [] : ['--no-password']),
       ...(holdsCache(old) ? ['--cache'] : []),
       ...(authority === undefined ? [] : ['--tls']),
       ...(flags.quorumWrites === undefined ? [] : ['--quorum-writes', flags.quorumWrites]),
@@ -43,10 +44,9 @@ export async function offerMove(settings: Settings, flags: Flags): Promise<strin
       ...withOrder(flags.set ?? []).flatMap(line => ['--set', line]),
     ].map(shellWord),
   ].join(' ')
-  const source =
-    proxyUrl(old) ?? `redis${authority ? 's' : ''}+sentinel://${host}:${sentinelPort}/${masterName}`
   const trust = authority === undefined ? [] : ['--source-cacert', join(data, 'tls', 'ca.crt')]
   const login = hasPassword ? 'HOLDFAST_SOURCE_PASSWORD="$HOLDFAST_PASSWORD" ' : ''
+  const password = holdfast('url', '--only-password', '--data', data)
   const steps = [
     ...(supervisorPid(old) ? [] : [['Start it as it is:', holdfast('up', '--data', data)]]),
     [
@@ -56,13 +56,13 @@ export async function offerMove(settings: Settings, flags: Flags): Promise<strin
     ['Start the cluster, which prints its URL:', start],
     [
       'Copy the data. At "Following", stop the writers and press Ctrl-C; at "Equal", give them the new URL:',
-      login + holdfast('import', source, '--data', beside, '--follow', ...trust),
+      login + holdfast('import', applicationUrl(old), '--data', beside, '--follow', ...trust),
     ],
   ]
   return [
     `${data} holds an appliance with sentinels, not a cluster of ${count(shards, 'shard')}.`,
     'Its data can move to a new cluster, and stays here as the way back. Each "up" needs its own terminal.',
-    ...(hasPassword ? ['In each terminal, first export its password as HOLDFAST_PASSWORD.'] : []),
+    ...(hasPassword ? [`In each terminal, first run: export HOLDFAST_PASSWORD="$(${password})"`] : []),
     ...steps.flatMap(([what, command], at) => ['', `${at + 1}. ${what}`, `     ${command}`]),
     '',
     'Nothing was changed. docs/to-shards.md explains the steps.',

@@ -32,6 +32,7 @@ import { until } from '../core/operation/patience.ts'
 import { holdsCache } from './cache.ts'
 import { stopOrphans } from './down.ts'
 import type { Supervisor } from './supervisor.ts'
+import { withPassword } from './url.ts'
 
 const HIGHEST_PORT = 65535 - controlOffset
 const READY_WITHIN_MS = 30_000
@@ -133,8 +134,11 @@ export function hasStarted(controlUrl: string, needsPrimary = true): Promise<boo
   }).catch(() => false)
 }
 
-/** @returns where applications connect, or why the proxy has been given up */
-export async function startProxy(supervisor: Supervisor, proxy: Program): Promise<string> {
+/**
+ * @param password is shown in the URL
+ * @returns where applications connect, or why the proxy has been given up
+ */
+export async function startProxy(supervisor: Supervisor, proxy: Program, password?: string): Promise<string> {
   let failure: string | null = `has found no primary within ${READY_WITHIN_MS / 1000} s`
   identifyProxy(supervisor.plan)
   if (supervisor.plan.shards > 0) lendLogin(supervisor, proxy)
@@ -148,7 +152,7 @@ export async function startProxy(supervisor: Supervisor, proxy: Program): Promis
   const look = async () => process.pid === undefined || (await isReady()) || 'it is not ready'
   if ((await attempt(until(look, { waitMs: READY_WITHIN_MS, pollMs: 25 }))) === true && process.pid) {
     failure = null
-    return `Applications connect to ${proxyUrl(supervisor.plan)}`
+    return `Applications connect to ${withPassword(proxyUrl(supervisor.plan)!, password)}`
   }
   await process.stop()
   return `There is no proxy, because it ${failure}; its log ends with:\n${process.lastWords(6)}`

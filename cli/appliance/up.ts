@@ -44,6 +44,7 @@ import {
   portProblem,
   proxyIn,
 } from '../core/local/layout.ts'
+import { LocalAppliance } from '../core/local/local.ts'
 import { PARTIAL_COVERAGE } from '../core/local/shard-proxy.ts'
 import { applyTls, authorityOf, type Pems, wishedTls } from '../core/local/tls.ts'
 import { commandFor, flagName, type Settings, setting, USUAL, type Words } from '../core/local/wording.ts'
@@ -118,7 +119,9 @@ export async function up(given: Given, words: Words): Promise<void> {
   const wishes = { lines: directives.filter(line => !isProxyWish(line)), pems, model, hasShardProxy }
 
   const logins = givenLogins(given)
-  const last = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
+  const { last, hasNewPassword } = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
+  // Other output than a terminal may be a log, which gets a password only when nobody knows it yet.
+  const shown = hasNewPassword || isatty(1) ? LocalAppliance.in(given.data)!.password : undefined
   const forProxy = directives.filter(line => isProxyWish(line) || isOfLog(line))
   if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, forProxy)
   becomeSupervisor(plan)
@@ -161,7 +164,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
-  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy) : lack
+  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy, shown) : lack
   if (resizes && !stopped) {
     if (ofProxy !== undefined) print(...ofProxy.split('\n'))
     const unfinished = await attempt(startup.resize())
@@ -198,7 +201,7 @@ export async function writeNodeFiles(
   given: Given,
   wishes: { lines: Line[]; pems: Pems | null; model: Layout | undefined; hasShardProxy?: boolean },
   words: Words,
-): Promise<LastFlags> {
+): Promise<{ last: LastFlags; hasNewPassword: boolean }> {
   const fresh = plan.nodes.filter(node => !existsSync(node.configPath))
   const last = lastFlags(plan, given, wishes.lines)
   const { lines, notes } =
@@ -216,9 +219,9 @@ export async function writeNodeFiles(
   applyDirectives(plan, fresh, lines)
   last.save(['password', 'quorum-writes'])
   print(...notes)
-  applyPasswords(plan.nodes, wishes.model === undefined ? fresh : [], given, words, last)
+  const hasNewPassword = applyPasswords(plan, wishes.model === undefined ? fresh : [], given, words, last)
   last.save(['quorum-writes'])
-  return last
+  return { last, hasNewPassword }
 }
 
 function lastFlags(plan: Layout, given: Given, lines: readonly Line[]): LastFlags {
@@ -343,7 +346,7 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
   } else console.log(`\n${siteRole === null ? describeMode(startup.mode, words) : spelled(standing)}`)
   if (startup.takesWrites && new Access(plan.nodes[0]!).value('backup-to') !== '')
     console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))
-  for (const line of describePasswords(plan.nodes)) console.log(line)
+  for (const line of describePasswords(plan.nodes)) console.log(spelled(line))
   const authority = authorityOf(plan)
   if (authority !== undefined) console.log(`Clients need TLS, and must trust ${fromHere(authority)}.`)
   for (const { name, directory } of plan.nodes) {

@@ -214,7 +214,7 @@ export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): voi
   for (const node of nodes) {
     const { directory, configPath, firstConfig } = node
     makeDirectory(directory)
-    if (!existsSync(configPath)) writeFileSync(configPath, firstConfig)
+    if (!existsSync(configPath)) writeFileSync(configPath, firstConfig, { mode: 0o600 })
     if (shards > 0 && !existsSync(join(directory, 'nodes.conf'))) writeFileSync(newNodeMark(node), '')
   }
 }
@@ -225,6 +225,11 @@ export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): voi
  */
 export function newNodeMark({ directory }: Node): string {
   return join(directory, 'new')
+}
+
+/** A file that says that the user has chosen to have no password, so that `status` does not ask for one. */
+export function openMark(dataDirectory: string): string {
+  return join(dataDirectory, 'no-password')
 }
 
 /** The link to a node's topology page, with the token from its configuration. */

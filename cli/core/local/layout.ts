@@ -196,7 +196,7 @@ function serverConfig(port: number, mode: string, isCache: boolean, more: readon
   return `${lines.join('\n')}\n`
 }
 
-/** All users of this machine may read; the link that `holdfast up` prints passes the token to the page. */
+/** Until there is a password, all may read; the link that `holdfast up` prints passes the token to the page. */
 function controlConfig(port: number, token: string): string {
   const lines = [
     `control-bind ${host}`,

@@ -3,6 +3,7 @@
  * down, anybody may listen there. A node is the process in its pid file.
  */
 
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
 import { Mistake } from '../errors/mistake.ts'
@@ -14,10 +15,11 @@ import {
   keptProxyPort,
   keptShards,
   nodePid,
+  openMark,
   resolveDirectory,
 } from './directory.ts'
 import { keptPartner } from './identity.ts'
-import { host, type Layout, layout, type Node, proxyIn } from './layout.ts'
+import { host, type Layout, layout, masterName, type Node, proxyIn } from './layout.ts'
 import { authorityOf, clientTls } from './tls.ts'
 import { USUAL } from './wording.ts'
 
@@ -57,6 +59,29 @@ export class LocalAppliance {
     const url = proxyUrl(this.plan)
     const running = nodePid(proxyIn(this.plan.dataDirectory)) !== undefined
     return url === undefined ? undefined : { url, running }
+  }
+
+  /** For applications, without the password. */
+  get url(): string {
+    return applicationUrl(this.plan)
+  }
+
+  /** That of the servers' user `default`, if a file holds it in clear. */
+  get password(): string | undefined {
+    const all = accessOf(this.plan.nodes)
+    const servers = all.filter(({ node }) => node.kind === 'server')
+    // A node that is down, or a spare, may have missed a change.
+    const running = servers.filter(({ node }) => nodePid(node) !== undefined)
+    return (running[0] ?? servers[0]!).password(all)
+  }
+
+  get isOpen(): boolean {
+    return this.firstServer.isOpen
+  }
+
+  /** It has no password, and the user has not chosen that. */
+  get lacksPassword(): boolean {
+    return this.isOpen && !existsSync(openMark(this.plan.dataDirectory))
   }
 
   /** Its configuration file. */
@@ -137,4 +162,14 @@ export class LocalAppliance {
 export function proxyUrl(plan: Layout): string | undefined {
   const port = keptProxyPort(plan)
   return port ? `${authorityOf(plan) === undefined ? 'redis' : 'rediss'}://${host}:${port}` : undefined
+}
+
+/** Without the password: that of the proxy, else of the sentinels or of a cluster's first node. */
+export function applicationUrl(plan: Layout): string {
+  const scheme = authorityOf(plan) === undefined ? 'redis' : 'rediss'
+  const sentinel = plan.nodes.find(({ kind }) => kind === 'sentinel')
+  const direct = sentinel
+    ? `${scheme}+sentinel://${host}:${sentinel.port}/${masterName}`
+    : `${scheme}://${host}:${plan.nodes[0]!.port}`
+  return proxyUrl(plan) ?? direct
 }

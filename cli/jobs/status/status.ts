@@ -52,7 +52,13 @@ interface Status {
   readonly cluster?: ClusterReport & Judgement & { readonly proxies: readonly ProxyRow[] }
   /** That of `holdfast up`. */
   readonly proxy?: { readonly url: string; readonly running: boolean }
+  /** An appliance of `holdfast up` has no password, and nobody has chosen that. */
+  readonly lacksPassword?: true
 }
+
+const NO_PASSWORD =
+  'Every user of this machine can read and change the keys. A start with "holdfast up --set-password" ' +
+  'gives the appliance a password, which its clients then need.'
 
 const CLEAR_SCREEN = '\x1b[H\x1b[2J'
 
@@ -106,13 +112,14 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
   const found = await attempt(find(connections))
   const time = new Date(wallMs()).toISOString()
   if (found instanceof Mistake) return { ok: false, time, error: found.message, deployments: [] }
-  const proxy = connections.target.appliance?.proxy
+  const { proxy, lacksPassword } = connections.target.appliance ?? {}
+  const ofUp = { ...(proxy && { proxy }), ...(lacksPassword && { lacksPassword }) }
   if (!Array.isArray(found)) {
     const proxies = await proxiesAt(connections, found.nodes)
     const judged = await judge(connections, found, limits, proxies)
     const { problems } = judged
     const cluster = { ...judged, ...clusterReport(found, problems), proxies: proxies.map(proxyRow) }
-    return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...(proxy && { proxy }) }
+    return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...ofUp }
   }
   const deployments = await Promise.all(
     found.map(async site => {
@@ -122,7 +129,7 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
     }),
   )
   const ok = deployments.every(({ problems }) => problems.length === 0)
-  return { ok, time, error: null, deployments, ...(proxy && { proxy }) }
+  return { ok, time, error: null, deployments, ...ofUp }
 }
 
 /** For JSON; the text gets its hints where it is printed. */
@@ -140,8 +147,9 @@ function withHints(found: Status): Status {
   }
 }
 
-function linesOf({ error, deployments, cluster, proxy }: Status): string[] {
+function linesOf({ error, deployments, cluster, proxy, lacksPassword }: Status): string[] {
   const own = proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []
+  if (lacksPassword) own.push(spelled(NO_PASSWORD))
   if (cluster !== undefined) {
     const { notes, problems, proxies } = cluster
     const more = [...describeProxies(proxies), ...describeOutlook(cluster, problems)]

@@ -24,11 +24,14 @@ symlinkSync(program('cli'), join(bin, 'holdfast'))
 /** Saves each start a sixth of its time. */
 const NODE_COMPILE_CACHE = join(import.meta.dirname, '../../../node_modules/.cache/tools-compile-cache')
 
+/** With the empty variable, `up` makes no password. */
+const USUAL_ENV = { HOLDFAST_TIMEOUT: '60', HOLDFAST_PASSWORD: '', NODE_COMPILE_CACHE }
+
 const PATIENCE = { timeout: 60_000 }
 
 interface Options {
   input?: string
-  env?: Record<string, string>
+  env?: Record<string, string | undefined>
   /** Runs it on a terminal, where stderr is part of `out`. */
   terminal?: boolean
   /** When it is ended. */
@@ -43,7 +46,7 @@ export function launch(args: readonly (string | number)[], options: Options = {}
   const [file, ...rest] = terminal ? onTerminal : words
   const child = spawn(file, rest, {
     cwd: directory,
-    env: { PATH: `${bin}:${process.env.PATH}`, HOLDFAST_TIMEOUT: '60', NODE_COMPILE_CACHE, ...env },
+    env: { PATH: `${bin}:${process.env.PATH}`, ...USUAL_ENV, ...env },
     timeout: timeoutMs,
   })
   const said = { out: '', err: '' }

@@ -21,7 +21,7 @@ async function up(env: Record<string, string> = {}) {
 
 test('a new appliance gets the password, and a later run finds the one that was set meanwhile', async () => {
   const first = await up({ HOLDFAST_PASSWORD: PASSWORD })
-  expect(first.said.out).toContain('Clients need a password for the servers and the sentinels.')
+  expect(first.said.out).toContain('Clients need a password for the servers and the sentinels;')
   expect(first.said.out).not.toContain('sesame')
   expect((await holdfast('cli', '-p', port, 'ping')).out).toContain('NOAUTH')
   expect((await holdfast('cli', ...DATA, 'set', 'greeting', 'hello')).out).toBe('OK\n')

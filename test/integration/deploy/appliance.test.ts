@@ -50,7 +50,11 @@ async function make(verb: string, directory = data): Promise<{ code: number; sai
 
 function up(...settings: string[]): void {
   output = ''
-  running = spawn('make', [...makeArguments('up'), ...settings], { cwd: root, detached: true })
+  running = spawn('make', [...makeArguments('up'), ...settings], {
+    cwd: root,
+    detached: true,
+    env: { ...process.env, HOLDFAST_PASSWORD: '' },
+  })
   for (const stream of [running.stdout, running.stderr]) {
     stream?.on('data', chunk => {
       output += chunk

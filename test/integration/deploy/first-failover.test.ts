@@ -1,4 +1,5 @@
 /* What the README promises: `holdfast up` with its defaults, and one connection to its URL through failovers. */
+import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { expect, onTestFinished, test } from 'vitest'
@@ -11,8 +12,10 @@ import { untilHealthy, up } from './running-up.ts'
 
 test('a connection outlasts kill -9 of the primary and a planned failover, and each write counts once', async () => {
   const ports = ['-p', await freePorts(3), '-s', await freePorts(3), '--proxy-port', await freePort()]
-  const { said } = await up('data', ports)
-  const redis = new Redis(/redis:\S+/.exec(said.out)![0], { retryStrategy: null })
+  const { said } = await up('data', ports, { HOLDFAST_PASSWORD: undefined })
+  const url = /redis:\S+/.exec(said.out)![0]
+  expect(await holdfast('url')).toEqual({ code: 0, out: `${url}\n`, err: '' })
+  const redis = new Redis(url, { retryStrategy: null })
   onTestFinished(() => redis.disconnect())
   const primaryPid = async () => Number(/process_id:(\d+)/.exec(await redis.info('server'))![1])
   const counts: Promise<unknown>[] = []
@@ -25,7 +28,7 @@ test('a connection outlasts kill -9 of the primary and a planned failover, and e
   // A tool that looks for the primary at once is not given the dead one.
   await expect.poll(() => said.out, { interval: 1 }).toContain('was killed')
   const appliance = LocalAppliance.in(join(directory, 'data'))!
-  const { address } = await locate({ ...bareTarget([]), appliance })
+  const { address } = await locate({ ...bareTarget([]), appliance, loginAt: at => appliance.nodeLoginAt(at) })
   expect(appliance.isDown(address)).toBe(false)
   await expect.poll(primaryPid).not.toBe(first)
   await untilHealthy()
@@ -37,4 +40,17 @@ test('a connection outlasts kill -9 of the primary and a planned failover, and e
   clearInterval(writer)
   expect(await Promise.all(counts)).toEqual(counts.map((_, at) => at + 1))
   expect(await redis.get('n')).toBe(String(counts.length))
+
+  // Other users of the machine get neither the keys nor the password.
+  const { port, password } = new URL(url)
+  for (const each of [Number(port), ports[1], ports[3]]) {
+    const stranger = new Redis(Number(each), { enableReadyCheck: false, retryStrategy: null, protocol: 2 })
+    await expect(stranger.info()).rejects.toThrow('NOAUTH')
+    stranger.disconnect()
+  }
+  expect((await fetch(`http://127.0.0.1:${Number(ports[1]) + 3000}/api/v1/slowlog`)).status).toBe(401)
+  const files = globSync(join(directory, 'data/**')).filter(path => !/\.tmp$|temp-/.test(path))
+  const shown = files.filter(path => (statSync(path).mode & 0o170004) === 0o100004)
+  expect(shown.filter(path => !/\/(log|pid|deployment-id)$|\.(pid|lock)$/.test(path))).toEqual([])
+  expect(shown.filter(path => readFileSync(path, 'latin1').includes(password))).toEqual([])
 })

@@ -3,7 +3,7 @@ import { expect, onTestFinished } from 'vitest'
 import { holdfast, launch } from '../cli/tool.ts'
 
 /** Returns the function that stops it, with its output as `said`. */
-export async function up(data: string, args: (string | number)[] = [], env: Record<string, string> = {}) {
+export async function up(data: string, args: (string | number)[] = [], env: NodeJS.ProcessEnv = {}) {
   const { said, ended, child } = launch(['up', '--data', data, ...args], { env, timeoutMs: 300_000 })
   const stop = async () => {
     child.kill()

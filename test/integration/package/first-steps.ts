@@ -34,7 +34,7 @@ const inReadme = blockOf('README.md', 'sh').replace(/ +#.*/g, '')
 assert.equal(inReadme, `${install.command}\n${up.command}`)
 
 const table = await follow(up, line => start(line, /stops everything/))
-assert.match(table, /redis:\/\/127.0.0.1:16379/)
+assert.match(table, /redis:\/\/default:\w{48}@127.0.0.1:16379/)
 for (const verb of ['down', 'status'])
   assert(table.includes(`npx holdfast ${verb} --data '${process.cwd()}/data'`), table)
 const pidAt = (port: number) => Number(new RegExp(`^\\w+ +127.0.0.1:${port} +(\\d+)`, 'm').exec(table)![1])

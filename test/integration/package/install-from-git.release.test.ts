@@ -45,7 +45,7 @@ test(
     const holdfast = join(cwd, 'node_modules/.bin/holdfast')
     onTestFinished(() => here(holdfast, 'down'))
     const [port, sentinelPort] = [await freePorts(3), await freePorts(3)]
-    const ports = ['--port', String(port), '--sentinel-port', String(sentinelPort)]
+    const ports = ['--no-password', '--port', String(port), '--sentinel-port', String(sentinelPort)]
     const up = start('npx', ['--no', '--', 'holdfast', 'up', ...ports], options)
     onTestFinished(up.end)
     await up.says(/elsewhere, stops everything/)

@@ -30,7 +30,9 @@ export async function startUp(directory: string, ...flags: string[]): Promise<Up
   const data = join(directory, 'data')
   const log = openSync(join(directory, 'up.log'), 'a')
   execFileSync('ip', ['link', 'set', 'lo', 'up'])
-  spawn(process.execPath, [cli, 'up', '--data', data, ...flags], { stdio: ['ignore', log, log] })
+  spawn(process.execPath, [cli, 'up', '--data', data, '--no-password', ...flags], {
+    stdio: ['ignore', log, log],
+  })
   const objection = async (tool: string) => {
     const text = await objectionOf(tool, '--data', data)
     if (text === undefined || onlyShortBackups.test(text)) return undefined
