@@ -5,6 +5,7 @@
 
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
+import { linkHashes } from '../shared/acl/link-hashes.ts'
 import { type CommandLine, parseCommandLine, sentinelUsage } from '../shared/config/command-line.ts'
 import { ConfigError, formatConfigError } from '../shared/config/error.ts'
 import { type ConfigSource, readConfig } from '../shared/config/parse.ts'
@@ -127,6 +128,17 @@ async function run(line: CommandLine & { action: 'run' }, build: Build): Promise
     },
   )
   const { engine, sessions } = node
+  const logins = () =>
+    [...state.masters.values()].map(each => [each.authUser ?? '', each.authPass ?? ''] as const)
+  tls.secrets = {
+    login: () => logins()[0] ?? ['', ''],
+    hashesOf: user =>
+      linkHashes(
+        engine.ctx.host.users,
+        user,
+        logins().map(([, password]) => password),
+      ),
+  }
   const problemOfUsers = node.loadUsers()
   if (problemOfUsers !== null) return fail(log, problemOfUsers)
   if (!tls.renew()) return fail(log, 'Failed to configure TLS. Check logs for more info.')

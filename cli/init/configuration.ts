@@ -22,6 +22,8 @@ export function configurationOf(
   wishes: readonly string[],
 ): string {
   const own = wishes.filter(line => isWishOf(service.kind, line.split(' ')[0]!))
+  const links = `encrypt-links ${plan.links}`
+  if (plan.links !== undefined && !own.some(isAbout(links))) own.unshift(links)
   if (service.kind === 'proxy') return [...proxyLines(plan, service, secret), ...own, ''].join('\n')
   const quoted: Secrets = name => quoteIfNeeded(secret(name))
   const lines = [

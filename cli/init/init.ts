@@ -37,7 +37,7 @@ export function init(given: InitFlags): string[] {
   const proxyPort = given.proxyPort ?? (given.shards === undefined ? undefined : last.proxyPort)
   const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true }
   const nodes = changeOfNodes(output, last, planOf(flags))
-  const plan = planOf(flags, nodes?.to.flat())
+  const plan = { ...planOf(flags, nodes?.to.flat()), links: linksOf(flags, last) }
   const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
   const wishes = wishesOf(flags, plan)
@@ -104,6 +104,13 @@ function changesKind({ files = [] }: LastRun, { force, output, shards }: InitFla
     ? 'servers and sentinels. Name another directory with --output; docs/to-shards.md moves the data.'
     : 'a cluster. Repeat --shards, or name another directory with --output.'
   throw new Mistake(`Nothing was written, because ${output} has the files of ${rest}`)
+}
+
+/** Running hosts may be of a release that takes no encrypted links, so only a new deployment gets them. */
+function linksOf({ set = [], standbyOf, tls }: InitFlags, last: LastRun): string | undefined {
+  const model = last.text || (standbyOf && lastRunIn(new Output(standbyOf, false)).text)
+  const usual = model || (tls ? '' : 'encrypt-links yes')
+  return [...[usual, ...set].join('\n').matchAll(/^encrypt-links[ =]+(\w+)/gim)].at(-1)?.[1]
 }
 
 function serverIn(output: Output, [host]: readonly string[]): Setup {

@@ -76,7 +76,7 @@ function stepsOf(
   const { hosts, services, shards, tls } = plan
   const target = (some: readonly string[]): string => targetOf(plan, some)
   const run = (...commands: string[]): string[] => [
-    `export HOLDFAST_PASSWORD="$(cat ${path(`${SECRETS}/password`)})"`,
+    `export HOLDFAST_PASSWORD="$(cat ${path(`${SECRETS}/password`)})"${strictness(plan)}`,
     ...commands.map(words => `${programWords()} ${words}${tls ? ` --cacert ${path(CA_FILE)}` : ''}`),
   ]
   const found = (some: readonly string[], ...flags: string[]): string =>
@@ -200,4 +200,9 @@ function describeProxies({ services, tls }: Plan): string {
   if (proxy === undefined) return 'There are no proxies; --proxy-port gives them a port.'
   const url = `${tls ? 'rediss' : 'redis'}://${addressText(proxy)}`
   return `Applications connect to the proxy of any host, such as ${url}, with that password.`
+}
+
+/** A further variable for `export`, with which the tools never send the password in plain text. */
+export function strictness({ links, tls }: Plan): string {
+  return links === 'yes' && !tls ? ' HOLDFAST_ENCRYPT_LINKS=yes' : ''
 }

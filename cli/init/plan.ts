@@ -73,6 +73,8 @@ export interface Plan {
   /** 0 with sentinels. */
   readonly shards: number
   readonly tls: boolean
+  /** `encrypt-links`; undefined for none. */
+  readonly links?: string | undefined
   readonly name: string
   readonly quorumWrites: string
   readonly cache: boolean

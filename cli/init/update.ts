@@ -9,7 +9,7 @@ import { isOfShardProxy } from '../core/local/shard-proxy.ts'
 import { programWords, shellWord } from '../core/output/hints.ts'
 import { isSecret } from '../jobs/settings/values.ts'
 import { CA_FILE } from './certificates.ts'
-import { deliveryOf, targetOf } from './next-steps.ts'
+import { deliveryOf, strictness, targetOf } from './next-steps.ts'
 import type { Output } from './output.ts'
 import type { Plan, Service } from './plan.ts'
 import { isWishOf } from './wishes.ts'
@@ -45,7 +45,7 @@ set -eu
 # Without this, some shells would not resume a drained host.
 trap 'exit 1' HUP INT TERM
 cd -- "$(dirname -- "$0")"
-export HOLDFAST_PASSWORD="\${HOLDFAST_PASSWORD:-$(cat secrets/password)}"
+export HOLDFAST_PASSWORD="\${HOLDFAST_PASSWORD:-$(cat secrets/password)}"${strictness(plan)}
 tool() { ${programWords(true)} "$@" -u ${targetOf(plan)}${plan.tls ? ` --cacert ${CA_FILE}` : ''}; }
 settle() {
   for try in $(seq 60); do

@@ -26,9 +26,10 @@ export interface ProxyPorts {
   readonly batch: SendBatch
   /**
    * Like `Network.dial`, but the transport never keeps the caller's buffer.
-   * @param isAnonymous with TLS, the proxy shows no certificate
+   * @param as `anonymous`: with TLS, the proxy shows no certificate. `probe`: it sends nothing, so it needs no
+   *   handshake, for which a busy server would have no time
    */
-  dial(to: Address, events: DialEvents, isAnonymous?: boolean): Transport
+  dial(to: Address, events: DialEvents, as?: 'anonymous' | 'probe'): Transport
   /** The proxy's own, which may change while it runs. */
   logins(): Logins
   exit(code: number): void

@@ -3,6 +3,7 @@
 import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
+import { encryptsLinks } from '../../shared/config/tls.ts'
 import { certificateFindings } from '../../shared/health/certificates.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
@@ -25,6 +26,7 @@ export class ProxyNode implements Host {
   readonly room: Room
   readonly budget: Budget
   readonly usesTls: boolean
+  readonly encrypts: boolean
   isDraining = false
   private readonly store: ConfigStore
   private readonly runId: string
@@ -40,6 +42,7 @@ export class ProxyNode implements Host {
     this.ports = ports
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.usesTls = store.bool('tls-replication')
+    this.encrypts = encryptsLinks(store, 'tls-replication')
     this.runId = ports.random.hex(16)
     this.backend = hasShards(store) ? new Cluster(store, this) : new SingleShard(store, this)
     this.room = new Room(store, this.backend)

@@ -24,7 +24,11 @@ export class Reach {
     this.probe = null
     if (this.isHeard || primary === null) this.heardAt = now
     else if (now - this.heardAt > patienceMs / 2)
-      this.probe = this.ports.dial(primary, { opened: () => (this.isHeard = true), data() {}, closed() {} })
+      this.probe = this.ports.dial(
+        primary,
+        { opened: () => (this.isHeard = true), data() {}, closed() {} },
+        'probe',
+      )
     this.isHeard = false
     return hasFailed && now - this.heardAt >= patienceMs
   }

@@ -19,6 +19,8 @@ export interface Common {
   readonly stats: Stats
   readonly budget: Budget
   readonly usesTls: boolean
+  /** Whether its links have TLS, by certificates or by a key. */
+  readonly encrypts: boolean
   readonly deploymentId: string
   readonly inOneTurn: (deliver: () => void) => void
   /** Monotonic ms. */
@@ -65,7 +67,7 @@ export class Shard implements Hub<Session> {
     this.usesTls = proxy.usesTls
     this.reach = new Reach(proxy.ports)
     // In a cluster the replies wait for the end of the round, so that those of several shards leave together.
-    this.trunks = new Trunks(proxy.ports, proxy.usesTls || id !== undefined ? null : proxy.inOneTurn)
+    this.trunks = new Trunks(proxy.ports, proxy.encrypts || id !== undefined ? null : proxy.inOneTurn)
     this.upAt = proxy.now()
   }
 

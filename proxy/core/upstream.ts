@@ -103,7 +103,7 @@ export class Upstream {
     const { ports, trunks } = this.hub
     const transport = mayShare
       ? trunks.dial(this.address, events)
-      : ports.dial(this.address, events, this.isAnonymous)
+      : ports.dial(this.address, events, this.isAnonymous ? 'anonymous' : undefined)
     return transport
   }
 

@@ -25,5 +25,5 @@ export function dialler(tls: Tls): ProxyPorts['dial'] {
     const make = (): SecureContext => process.getBuiltinModule('node:tls').createSecureContext(rest)
     return { ...tls.peers(), secureContext: contexts.getOrInsertComputed(clientOptions, make) }
   }
-  return (to, events, isAnonymous) => new Outgoing(to, isAnonymous ? anonymous() : tls.peers(), events)
+  return (to, events, as) => new Outgoing(to, as === 'probe' ? null : as ? anonymous() : tls.peers(), events)
 }

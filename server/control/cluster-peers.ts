@@ -126,7 +126,7 @@ async function open(peers: Peers, node: GossipNode, answerMs: number): Promise<C
     return { ask: (...words) => runCommand(internalClient, ...words), close() {} }
   if (!node.outbound?.isAnswered) throw new Error('it does not answer on the bus')
   const secure = peers.secure()
-  const port = secure === null ? node.tcpPort : node.tlsPort
+  const port = store.bool('tls-replication') ? node.tlsPort : node.tcpPort
   const login = [utf8(store.text('masteruser')), utf8(store.text('masterauth'))] as const
   return Conversation.open({ host: node.ip, port }, answerMs, login, secure)
 }

@@ -1,6 +1,7 @@
 /** The directives of TLS, for servers and sentinels, used by `shared/io/tls/tls.ts`. */
 import { type Directive, directive } from './directive.ts'
 import { bool, integer, oneOf, text } from './kinds.ts'
+import type { ConfigStore } from './store.ts'
 
 const NO_LIMIT = 'clients keep their sessions themselves, in tickets'
 
@@ -10,6 +11,15 @@ export const tlsDirectives: readonly Directive[] = [
   directive({ name: 'tls-port', kind: integer(0, 65535), default: '0' }),
   directive({ name: 'tls-cluster', kind: bool(), default: 'no' }),
   directive({ name: 'tls-replication', kind: bool(), default: 'no' }),
+  directive({
+    name: 'encrypt-links',
+    kind: oneOf(['no', 'accept', 'yes']),
+    default: 'no',
+    flags: ['immutable'],
+    about:
+      'with `yes`, [links to other nodes](security.md#links-between-nodes) have TLS without certificates; ' +
+      '`accept` only takes such links',
+  }),
   directive({ name: 'tls-auth-clients', kind: oneOf(['no', 'yes', 'optional']), default: 'yes' }),
   directive({
     name: 'tls-auth-clients-user',
@@ -44,4 +54,9 @@ export const tlsDirectives: readonly Directive[] = [
 export function portForPeers(store: { number(name: string): number; bool(name: string): boolean }): number {
   const secure = store.number('tls-port')
   return store.bool('tls-replication') && secure > 0 ? secure : store.number('port')
+}
+
+/** Whether the links that this process opens have TLS, by the certificates of `directive` or by a key. */
+export function encryptsLinks(store: Pick<ConfigStore, 'bool' | 'text'>, directive: string): boolean {
+  return store.bool(directive) || store.text('encrypt-links') === 'yes'
 }

@@ -1,7 +1,7 @@
 /**
  * The few functions of the C library for which Node has no equivalent: a datagram to a unix socket (used by
  * sd_notify), a higher limit on open files, a lock on a file, a duplicate of a descriptor and whether it
- * has room, disk space reserved for a file, returning memory and cached pages to the system, yielding the
+ * has room, a look at unread bytes, disk space reserved for a file, returning memory and cached pages to the system, yielding the
  * processor, and the affinity of threads.
  */
 import type { DynamicLibrary } from 'node:ffi'
@@ -12,6 +12,7 @@ const AF_UNIX = 1
 const SOCK_DGRAM = 2
 /** Writing to a socket without a reader must not end this process (macOS has no such flag). */
 const MSG_NOSIGNAL = LINUX ? 0x4000 : 0
+const MSG_PEEK = 2
 const MSG_DONTWAIT = LINUX ? 0x40 : 0x80
 const RLIMIT_NOFILE = LINUX ? 7 : 8
 /** LOCK_EX | LOCK_NB */
@@ -27,6 +28,7 @@ const ERRNO = LINUX ? '__errno_location' : '__error'
 const DEFINITIONS = {
   socket: { return: 'i32', arguments: ['i32', 'i32', 'i32'] },
   sendto: { return: 'i64', arguments: ['i32', 'pointer', 'u64', 'i32', 'pointer', 'u32'] },
+  recv: { return: 'i64', arguments: ['i32', 'pointer', 'u64', 'i32'] },
   close: { return: 'i32', arguments: ['i32'] },
   setrlimit: { return: 'i32', arguments: ['i32', 'pointer'] },
   flock: { return: 'i32', arguments: ['i32', 'i32'] },
@@ -42,6 +44,7 @@ const DEFINITIONS = {
 type Calls = {
   socket(domain: number, type: number, protocol: number): number
   sendto(fd: number, bytes: Uint8Array, n: bigint, flags: number, to: Uint8Array, toSize: number): bigint
+  recv(fd: number, into: Uint8Array, n: bigint, flags: number): bigint
   close(fd: number): number
   setrlimit(resource: number, limit: Uint8Array): number
   flock(fd: number, operation: number): number
@@ -251,6 +254,12 @@ export function lockFile(fd: number): 'locked' | 'taken' | 'unsupported' {
 export function wouldBlock(fd: number): boolean {
   const pollfd = new Int32Array([fd, POLLOUT])
   return calls().poll(pollfd, 1n, 0) === 0
+}
+
+/** Copies a socket's first unread bytes, and leaves them unread. Null if it has none yet, 0 if none will come. */
+export function peek(fd: number, into: Uint8Array): number | null {
+  const n = Number(calls().recv(fd, into, BigInt(into.length), MSG_PEEK | MSG_DONTWAIT))
+  return n >= 0 ? n : libc().errno() === EWOULDBLOCK ? null : 0
 }
 
 /**

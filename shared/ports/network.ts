@@ -54,6 +54,8 @@ export interface Destination {
   readonly source: string
   /** The directive that decides whether the connection has TLS. */
   readonly tls: 'tls-replication' | 'tls-cluster'
+  /** It is no node of this deployment, so `encrypt-links` does not apply. */
+  readonly isForeign?: boolean
 }
 
 /** The limit on open files, as far as it concerns sockets. */

@@ -11,8 +11,9 @@ import { encodeRequest } from '../../../shared/resp/request.ts'
 import { Mistake } from '../errors/mistake.ts'
 import { type Address, addressText } from '../io/address.ts'
 import type { Stream } from '../io/ports.ts'
-import { deadline, nowMs, ports } from '../io/ports.ts'
+import { deadline, nowMs } from '../io/ports.ts'
 import { lost, notResp, silent } from '../io/socket.ts'
+import { connectTo } from './encryption.ts'
 import { type Kind, logIn } from './log-in.ts'
 import { Declined, Questioner } from './questioner.ts'
 import type { Target } from './target.ts'
@@ -92,7 +93,7 @@ export class Session extends Questioner {
   /** The caller logs in. */
   static async connect(address: Address, target: Target): Promise<Session> {
     target.appliance?.expectNode(address)
-    return new Session(address, await ports().connect(address, target), target.timeoutMs)
+    return new Session(address, await connectTo(address, target), target.timeoutMs)
   }
 
   static async open(address: Address, kind: Kind, target: Target): Promise<Session> {

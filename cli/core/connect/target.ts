@@ -41,6 +41,8 @@ export interface Target {
   /** Tried last, on a process that has refused the others. */
   readonly spareLogins?: readonly Login[]
   readonly tls: ConnectionOptions | null
+  /** Its servers and sentinels are known to have `encrypt-links`. */
+  readonly isEncrypted?: boolean | undefined
   /** The deadline for connecting, and for the answer to a question. */
   readonly timeoutMs: number
   /** How long a server may be silent in a transfer. */
@@ -138,6 +140,8 @@ function readGiven(argument: string | undefined, flags: TargetFlags, expects: 's
   const user = flags.user ?? env.HOLDFAST_USER
   const inUrl = named.login
   const appliance = findAppliance(named, flags)
+  // A proxy has only the clients' port. A pod's variable is about its release, whatever else is named there.
+  const mayBeProxy = flags.loan ? named.addresses.length > 0 : named.sentinels === false
   return {
     addresses: named.addresses,
     appliance,
@@ -154,6 +158,7 @@ function readGiven(argument: string | undefined, flags: TargetFlags, expects: 's
     },
     loginAt: address => appliance?.nodeLoginAt(address),
     tls: readTls(flags, named.tls === true),
+    isEncrypted: env.HOLDFAST_ENCRYPT_LINKS === 'yes' && !mayBeProxy,
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
   }

@@ -15,6 +15,8 @@ type Shell = Pick<NodeJS.Process, 'env' | 'stdin' | 'stdout' | 'stderr' | 'exitC
 export interface ToolPorts {
   /** @throws Mistake if the address cannot be reached */
   connect(address: Address, options: system.SocketOptions): Promise<Stream>
+  /** Whether the peer says that it has `encrypt-links`. @throws Mistake like `connect` */
+  encrypts?(address: Address, options: system.SocketOptions): Promise<boolean>
   /** Empty if the name is not resolved in time. */
   addressesOf(host: string, timeoutMs: number): Promise<string[]>
   /** Monotonic. */
@@ -30,6 +32,7 @@ export interface ToolPorts {
 
 const SYSTEM: ToolPorts = {
   connect: system.openSocket,
+  encrypts: system.encrypts,
   addressesOf: system.addressesOf,
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),

@@ -5,12 +5,15 @@ import { EXPIRED } from '../../../shared/health/certificates.ts'
 import { CONDITIONS } from '../../../shared/health/conditions.ts'
 import { failureOf } from '../../../shared/io/net/dial.ts'
 import { lookUp } from '../../../shared/io/net/look-up.ts'
-import { sentence } from '../errors/failure.ts'
+import { keyedBy, LINK_ANSWER, LINK_QUESTION, type LinkLogin } from '../../../shared/io/tls/link-key.ts'
+import { Refused, sentence } from '../errors/failure.ts'
 import { Mistake } from '../errors/mistake.ts'
 import { type Address, addressText } from './address.ts'
 
 export interface SocketOptions {
   readonly tls: ConnectionOptions | null
+  /** In place of `tls`: the login whose key encrypts the link. */
+  readonly key?: LinkLogin
   readonly timeoutMs: number
 }
 
@@ -38,7 +41,9 @@ export function addressesOf(host: string, timeoutMs: number): Promise<string[]> 
 }
 
 /** A unix socket never has TLS. The caller listens for errors of the socket that it gets. */
-export async function openSocket(address: Address, { tls, timeoutMs }: SocketOptions): Promise<Socket> {
+export async function openSocket(address: Address, options: SocketOptions): Promise<Socket> {
+  const { key, timeoutMs } = options
+  const tls = key ? keyedBy(key) : options.tls
   const where = addressText(address)
   const secure = tls !== null && 'host' in address
   const sni = secure && isIP(address.host) === 0 ? { servername: address.host } : {}
@@ -46,22 +51,28 @@ export async function openSocket(address: Address, { tls, timeoutMs }: SocketOpt
   const socket = secure ? connectTls({ ...sni, ...tls, ...to }) : connect(to)
   return new Promise((resolve, reject) => {
     let connected = false
-    const fail = (text: string) => {
+    const fail = (text: string, Failure = Mistake) => {
       cancel()
       socket.destroy()
-      reject(new Mistake(text))
+      reject(new Failure(text))
     }
     const noTls = (why: string) =>
-      `${where} does not seem to speak TLS (${why}); ` +
-      'use redis://, and none of --tls, --cacert, --cert, --sni and --insecure.'
+      key
+        ? `${where} has not taken an encrypted link (${why}). Name a proxy by its URL, and unset ` +
+          'HOLDFAST_ENCRYPT_LINKS for a server without encrypt-links.'
+        : `${where} does not seem to speak TLS (${why}); ` +
+          'use redis://, and none of --tls, --cacert, --cert, --sni and --insecure.'
     const cancel = deadline(timeoutMs, () => {
       const late = `no answer within ${timeoutMs / 1000} s`
-      fail(connected ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
+      fail(connected && !key ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
       const unknownHost = error.syscall === 'getaddrinfo'
       const why = unknownHost ? 'the host name cannot be resolved' : failureOf(error)
       if (!connected) fail(`Cannot connect to ${where}: ${why}.`)
+      else if (key && error.code?.includes('ALERT'))
+        fail(`${where} refused the password; check -a or HOLDFAST_PASSWORD.`, Refused)
+      else if (key) fail(noTls(why))
       else if (EXPIRED.test(error.message)) fail(expired(where, error))
       else if (/WRONG_VERSION|PACKET_LENGTH/.test(error.code ?? '')) fail(noTls(why))
       else if (error.code === 'ECONNRESET') fail(`${noTls(why)} If it does, it may want --sni or --cert.`)
@@ -75,6 +86,20 @@ export async function openSocket(address: Address, { tls, timeoutMs }: SocketOpt
       cancel()
       resolve(socket.setNoDelay(true).setKeepAlive(true, 15_000))
     })
+  })
+}
+
+/** On a connection of its own. Silence is no answer, so it does not lead to plain text. */
+export async function encrypts(address: Address, options: SocketOptions): Promise<boolean> {
+  const socket = await openSocket(address, options)
+  const { promise, resolve, reject } = Promise.withResolvers<boolean>()
+  const late = `${addressText(address)} gave no answer within ${options.timeoutMs / 1000} s.`
+  const cancel = deadline(options.timeoutMs, () => reject(new Mistake(late)))
+  socket.once('data', bytes => resolve(String(bytes) === LINK_ANSWER)).once('close', () => resolve(false))
+  socket.write(LINK_QUESTION)
+  return promise.finally(() => {
+    cancel()
+    socket.destroy()
   })
 }
 

@@ -67,8 +67,8 @@ export async function replicate(op: Operation, server: Contact, primary: Place |
 export async function failureOfCall(op: Operation, caller: Contact, called: Member): Promise<Mistake | null> {
   const { masteruser, masterauth } = await directivesOf(op, caller, 'masteruser', 'masterauth')
   if (masterauth === undefined) return null
-  const { tls, timeoutMs } = op.target
+  const { isEncrypted, tls, timeoutMs } = op.target
   const logins = { url: undefined, sentinel: undefined, server: login(masteruser, masterauth) }
-  const target = { ...bareTarget([]), tls, timeoutMs, logins }
+  const target = { ...bareTarget([]), isEncrypted, tls, timeoutMs, logins }
   return attempt(Session.with(called.address, 'server', target, async () => null))
 }

@@ -26,7 +26,7 @@ const RANGES = 32
 
 /** The login that the process takes, among those of the target. An application has not that of the nodes. */
 async function loginAt(address: Address, kind: Kind, given: Target): Promise<Login | undefined> {
-  const target: Target = { ...given, loginAt: each => given.appliance?.loginAt(each) }
+  const target: Target = { ...given, isEncrypted: false, loginAt: each => given.appliance?.loginAt(each) }
   const session = await Session.connect(address, target)
   return logIn(session, address, kind, target).finally(() => session.close())
 }

@@ -25,7 +25,8 @@ const UNITS: readonly [names: RegExp, ...units: Unit[]][] = [
 ]
 
 /** Directives that mean the same for sentinels and proxies as for servers. */
-export const OF_ALL_KINDS: RegExp = /^(loglevel|log-format|tls-(protocols|.*cipher.*|auto-reload-interval))$/
+export const OF_ALL_KINDS: RegExp =
+  /^(loglevel|log-format|encrypt-links|tls-(protocols|.*cipher.*|auto-reload-interval))$/
 
 export function isSecret(typed: string): boolean {
   return directiveNamed(typed)?.sensitive ?? /pass|auth|secret|token|^user\b/i.test(typed)

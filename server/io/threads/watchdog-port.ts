@@ -1,5 +1,5 @@
 /** Starts the watchdog's thread (`watchdog-thread.ts`), and passes it the pulse and the orders. */
-import type { SecureContextOptions } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import type { Worker } from 'node:worker_threads'
 import type { Tls } from '../../../shared/io/tls/tls.ts'
 import { startWorker } from '../../../shared/io/typescript-modules.ts'
@@ -10,8 +10,7 @@ import { withinLimit } from '../process/mapping-limit.ts'
 
 export interface Instruction {
   readonly orders: Orders
-  /** Null without TLS. */
-  readonly certificates: SecureContextOptions | null
+  readonly secure: Tls['forThread']
 }
 
 const OPTIONS = { name: 'watchdog', env: {}, resourceLimits: { maxYoungGenerationSizeMb: 1 } }
@@ -28,7 +27,7 @@ export class SystemWatchdog implements WatchdogPort {
   private thread: Worker | null = null
   /** What the thread has been told. */
   private orders = ''
-  private certificates: SecureContextOptions | null = null
+  private secure: Instruction['secure'] = null
   /** By `performance.now`. */
   private retryAt = 0
 
@@ -48,11 +47,11 @@ export class SystemWatchdog implements WatchdogPort {
   instruct(orders: Orders): void {
     if (this.thread === null && performance.now() >= this.retryAt) this.start()
     const text = JSON.stringify(orders)
-    const certificates = this.tls.peers() && this.tls.current().clientOptions
-    if (this.thread === null || (text === this.orders && certificates === this.certificates)) return
+    const secure = this.tls.forThread
+    if (this.thread === null || (text === this.orders && isDeepStrictEqual(secure, this.secure))) return
     this.orders = text
-    this.certificates = certificates
-    this.thread.postMessage({ orders, certificates } satisfies Instruction)
+    this.secure = secure
+    this.thread.postMessage({ orders, secure } satisfies Instruction)
   }
 
   /** The process ends. If it does in the middle of a proxy's request, the thread gets time to name that. */

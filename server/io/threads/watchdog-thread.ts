@@ -4,6 +4,7 @@ import type { ConnectionOptions } from 'node:tls'
 import { parentPort, workerData } from 'node:worker_threads'
 import { Dialled } from '../../../shared/io/net/dialled.ts'
 import { SystemTimers } from '../../../shared/io/timers.ts'
+import { keyedBy } from '../../../shared/io/tls/link-key.ts'
 import type { Network } from '../../../shared/ports/network.ts'
 import { RunningRequest } from '../../engine/proxied/running-request.ts'
 import { type ServingThread, Watchdog } from '../../node/busy/watchdog.ts'
@@ -47,12 +48,17 @@ const serving: ServingThread = {
 
 const network: Pick<Network, 'dial'> = { dial: (to, events) => new Dialled(to, secure, events) }
 
-parentPort!.on('message', ({ orders, certificates }: Instruction) => {
-  secure = certificates && {
+function optionsOf(given: NonNullable<Instruction['secure']>): ConnectionOptions {
+  if ('length' in given) return keyedBy(given)
+  return {
     rejectUnauthorized: true,
     checkServerIdentity: () => undefined,
-    secureContext: process.getBuiltinModule('node:tls').createSecureContext(certificates),
+    secureContext: process.getBuiltinModule('node:tls').createSecureContext(given),
   }
+}
+
+parentPort!.on('message', ({ orders, secure: given }: Instruction) => {
+  secure = given && optionsOf(given)
   watchdog ??= new Watchdog(orders, serving, network, new SystemTimers())
   watchdog.orders = orders
 })

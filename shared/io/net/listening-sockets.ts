@@ -195,11 +195,12 @@ export class ListeningSockets {
 
   private accept(socket: Socket, port: number): void {
     const bus = this.parts.bus?.port === port ? this.parts.bus : null
-    if (bus === null && this.parts.divert?.(socket, null, this.isSecure(port))) return
+    const isSecure = this.isSecure(port)
+    const isDiverted = (): boolean => bus === null && this.parts.divert?.(socket, null, isSecure) === true
     const serve = (ready: Socket): void =>
       bus === null ? this.parts.accept(new Connection(ready), null) : bus.accept(new Connection(ready))
-    if (this.isSecure(port)) this.parts.handshakes.begin(socket, serve, bus !== null)
-    else serve(socket)
+    if (!isSecure) this.parts.handshakes.screen(socket, () => isDiverted() || serve(socket), serve)
+    else if (!isDiverted()) this.parts.handshakes.begin(socket, serve, bus !== null)
   }
 
   private isSecure(port: number): boolean {

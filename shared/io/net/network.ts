@@ -15,8 +15,8 @@ export class SystemNetwork implements Network {
     this.tls = tls
   }
 
-  dial({ tls, ...to }: Destination, events: DialEvents): Transport {
-    const connection = new Dialled(to, this.tls.peers(tls), events)
+  dial({ tls, isForeign, ...to }: Destination, events: DialEvents): Transport {
+    const connection = new Dialled(to, this.tls.peers(tls, isForeign), events)
     this.dialled.add(connection)
     connection.socket.once('close', () => this.dialled.delete(connection))
     return connection

@@ -1,6 +1,6 @@
 /** The TLS handshake with one client, on any thread. */
 import type { Socket } from 'node:net'
-import type { SecureContext, TLSSocket } from 'node:tls'
+import type { SecureContext, TLSSocket, TlsOptions } from 'node:tls'
 import { formatAddress } from '../net/bind-address.ts'
 import { failureOf } from '../net/dial.ts'
 import { Pace } from '../net/pace.ts'
@@ -11,6 +11,8 @@ export interface HandshakeTerms {
   readonly authentication: string
   /** The longest time that it may take. */
   readonly seconds: number
+  /** Finds the key of a link that has no certificates. */
+  readonly pskCallback?: TlsOptions['pskCallback']
 }
 
 /** A line for the log. */
@@ -57,7 +59,7 @@ function putOffEndings(): void {
 export function shakeHands(
   raw: Socket,
   secureContext: SecureContext,
-  { authentication, seconds }: HandshakeTerms,
+  { authentication, seconds, pskCallback }: HandshakeTerms,
   outcomes: Outcomes,
 ): () => void {
   const addr = formatAddress(raw.remoteAddress, raw.remotePort)
@@ -94,6 +96,7 @@ export function shakeHands(
     const socket = new (process.getBuiltinModule('node:tls').TLSSocket)(raw, {
       isServer: true,
       secureContext,
+      ...(pskCallback && { pskCallback }),
       requestCert: authentication !== 'no',
       rejectUnauthorized: authentication === 'yes',
     })

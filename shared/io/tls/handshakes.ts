@@ -4,11 +4,14 @@
  * the lobby, so that peers get in and applications can be told why they are refused.
  */
 import type { Socket } from 'node:net'
+import type { SecureContext } from 'node:tls'
 import type { ConfigStore } from '../../config/store.ts'
 import type { ClientLimit } from '../../net/client-limit.ts'
 import type { Log } from '../../ports/log.ts'
+import { awaitOpening } from '../net/opening.ts'
 import { descriptorOf } from '../net/socket-handle.ts'
 import { type HandshakeTerms, shakeHands } from './handshake.ts'
+import { keyFinder, linkContext } from './link-key.ts'
 import type { Tls } from './tls.ts'
 
 /**
@@ -35,9 +38,37 @@ export class Handshakes {
    * certificate, whatever `tls-auth-clients` says.
    */
   begin(raw: Socket, done: (socket: Socket) => void, mustCertify = false): void {
+    this.shake(raw, this.tls.current().server, this.terms(mustCertify), done)
+  }
+
+  /**
+   * For a connection to a plain port. With `encrypt-links` it waits for the first bytes, and calls `secured`
+   * like `begin` if they open an encrypted link. Otherwise it calls `plain`.
+   */
+  screen(raw: Socket, plain: () => void, secured: (socket: Socket) => void): void {
+    const { hashesOf } = this.tls.secrets
+    if (hashesOf === undefined || this.store.text('encrypt-links') === 'no') return plain()
+    const release = this.admit(raw, () => {
+      cancel()
+      release!()
+      raw.destroy()
+    })
+    if (release === null) return
+    const { seconds } = this.terms()
+    const cancel = awaitOpening(raw, seconds * 1000, opening => {
+      release()
+      if (opening === 'plain') plain()
+      if (opening !== 'encrypted') return
+      const unknown = `The key of an encrypted link fits no password here (addr=${raw.remoteAddress})`
+      const pskCallback = keyFinder(hashesOf, () => this.log.warning(unknown))
+      this.shake(raw, linkContext(), { authentication: 'no', seconds, pskCallback }, secured)
+    })
+  }
+
+  private shake(raw: Socket, context: SecureContext, terms: HandshakeTerms, done: (socket: Socket) => void) {
     const release = this.admit(raw, () => abort())
     if (release === null) return
-    const abort = shakeHands(raw, this.tls.current().server, this.terms(mustCertify), {
+    const abort = shakeHands(raw, context, terms, {
       secured(socket) {
         release()
         done(socket)

@@ -8,15 +8,17 @@
 import { statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { Server as NetServer } from 'node:net'
-import type { ConnectionOptions, Server, TlsOptions } from 'node:tls'
+import type { ConnectionOptions, SecureContextOptions, Server, TlsOptions } from 'node:tls'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import { certificateFindings, expiriesOf } from '../../health/certificates.ts'
 import { OWN_CONDITIONS } from '../../health/own-conditions.ts'
 import type { Log } from '../../ports/log.ts'
+import type { Destination } from '../../ports/network.ts'
 import type { Certificates } from '../../ports/process.ts'
 import { lazyModule } from '../lazy-module.ts'
 import { TIMER_MAX } from '../timers.ts'
+import { type HashesOf, keyedBy, type LinkLogin } from './link-key.ts'
 import type * as Options from './tls-options.ts'
 import type { Material, TlsPaths } from './tls-options.ts'
 
@@ -36,7 +38,17 @@ interface Loaded {
   readonly directoryMarks: string
 }
 
+/** What `encrypt-links` derives its keys from. */
+export interface LinkSecrets {
+  /** That of this process at the servers. */
+  login(): LinkLogin
+  /** Missing in a process that accepts no links. */
+  readonly hashesOf?: HashesOf
+}
+
 export class Tls {
+  /** Set before the first connection. */
+  secrets: LinkSecrets = { login: () => ['', ''] }
   private readonly store: ConfigStore
   private readonly log: Log
   /** The control ports, which keep certificates of their own. */
@@ -176,11 +188,22 @@ export class Tls {
   }
 
   /**
-   * Options for connections to other servers and sentinels; null: without TLS. They follow renewed
-   * certificates, and may be kept as long as the directive is on.
+   * Options for a connection to another server or sentinel; null: without TLS.
+   * @param isForeign it is no node of this deployment, and so has no key
    */
-  peers(directive: 'tls-replication' | 'tls-cluster' = 'tls-replication'): ConnectionOptions | null {
-    return this.store.bool(directive) ? this.asClient : null
+  peers(directive: Destination['tls'] = 'tls-replication', isForeign = false): ConnectionOptions | null {
+    if (this.store.bool(directive)) return this.asClient
+    return isForeign || this.linkLogin === null ? null : keyedBy(this.linkLogin)
+  }
+
+  /** Null unless the links that have no certificates get a key. */
+  get linkLogin(): LinkLogin | null {
+    return this.store.text('encrypt-links') === 'yes' ? this.secrets.login() : null
+  }
+
+  /** The options of `peers()` in a form that can be sent to another thread. */
+  get forThread(): SecureContextOptions | LinkLogin | null {
+    return this.store.bool('tls-replication') ? this.current().clientOptions : this.linkLogin
   }
 }
 

@@ -80,14 +80,16 @@ describe('passwords', () => {
   })
 
   test("Redis's one password for everything locks nobody out, even if one server gets masterauth first", () => {
-    const { world, a, b, c, ask, promote } = scene()
+    const { world, a, b, c, ask } = scene()
     expect(ask(a, 'CONFIG SET requirepass hush')).toBe('+OK')
     world.run(200)
     expect(ask(c, 'CONFIG SET masterauth hush', 'CONFIG REWRITE')).toBe('+OK')
     restart(world, c)
     expect(c.node.replication.linkUp()).toBe(true)
-    for (const each of [a, b]) expect(ask(each, 'CONFIG SET masterauth hush')).toBe('+OK')
-    promote(b)
+    for (const each of [a, b]) expect(ask(each, 'AUTH hush', 'CONFIG SET masterauth hush')).toBe('+OK')
+    ask(b, 'AUTH hush', 'REPLICAOF NO ONE')
+    for (const each of [a, c]) ask(each, 'AUTH hush', `REPLICAOF ${b.host} 6379`)
+    world.run(3000)
     expect(ask(b, 'AUTH hush', 'SET k v', 'WAIT 2 1000')).toBe(':2')
   })
 

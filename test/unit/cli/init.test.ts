@@ -49,6 +49,19 @@ test.each([
   for (const secret of secrets()) expect(said).not.toContain(secret.trim())
 })
 
+test('only a new deployment without certificates gets encrypt-links, and later runs keep what it has', () => {
+  const files = () => names('*/*.conf')
+  const values = () => [...new Set(files().map(name => /^encrypt-links (\w+)$/m.exec(read(name))?.[1]))]
+  expect(run()).toContain('HOLDFAST_ENCRYPT_LINKS=yes')
+  expect(values()).toEqual(['yes'])
+  for (const name of files()) writeFileSync(path(name), read(name).replace('encrypt-links yes\n', ''))
+  expect(run({ force: true })).not.toContain('HOLDFAST_ENCRYPT_LINKS')
+  expect(values()).toEqual([undefined])
+  expect(run({ force: true, set: ['encrypt-links accept'] })).toContain('update.sh')
+  run({ force: true })
+  expect(values()).toEqual(['accept'])
+})
+
 test("the sentinels take the servers' own login", () => {
   run()
   expect(read('a/sentinel.conf')).toContain(`user holdfast-node on >${read('secrets/node-secret').trim()} `)

@@ -1,0 +1,116 @@
+/* `encrypt-links`: what a listener between the nodes sees, and whom a node takes for its peer. */
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { type AddressInfo, connect, createServer, type Server } from 'node:net'
+import { join } from 'node:path'
+import { createServer as createTlsServer } from 'node:tls'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { encrypts } from '../../../cli/core/io/socket.ts'
+import { Conversation } from '../../../shared/io/net/conversation.ts'
+import { keyedBy } from '../../../shared/io/tls/link-key.ts'
+import { type ServerProcess, startHoldfast, startProxy, startSentinel } from '../../support/servers.ts'
+import { ask, launch } from '../cli/tool.ts'
+
+const [PASSWORD, SECRET, VALUE] = ['of-applications', 'of-the-nodes', 'a-value-to-hide']
+const AUTH = `AUTH ${PASSWORD}`
+const LINKS = ['--encrypt-links', 'yes']
+const NODE = [...LINKS, '--requirepass', PASSWORD, '--masteruser', 'holdfast-node', '--masterauth', SECRET]
+const SHARING = ['--shared-config', 'yes', '--repl-diskless-sync-delay', '0']
+
+let primary: ServerProcess
+/** Leads to the primary, and keeps all that passes. */
+let tap: Server
+let seen = ''
+
+const portOf = (server: Server): number => (server.address() as AddressInfo).port
+
+async function listening<T extends Server>(server: T): Promise<T> {
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  return server
+}
+
+function pingBy(port: number, user: string, password: string): Promise<string> {
+  return Conversation.open({ host: '127.0.0.1', port }, 60_000, [user, password], keyedBy([user, password]))
+    .then(talk => talk.ask('PING').finally(() => talk.close()))
+    .then(String, String)
+}
+
+beforeAll(async () => {
+  primary = await startHoldfast({ args: [...NODE, ...SHARING, '--io-threads', '2'] })
+  tap = await listening(
+    createServer(near => {
+      const far = connect(primary.port, '127.0.0.1')
+      for (const end of [near, far])
+        end.on('data', bytes => (seen += bytes.toString('latin1'))).on('error', () => {})
+      near.pipe(far).pipe(near)
+    }),
+  )
+})
+afterAll(() => void tap.close())
+
+test('replicas, sentinels, proxies and tools show neither secrets nor values, and clients stay plain', async () => {
+  await ask(primary, AUTH, `SET before ${VALUE}`)
+  const config = [
+    'encrypt-links yes',
+    `sentinel monitor shop 127.0.0.1 ${portOf(tap)} 1`,
+    'sentinel auth-user shop holdfast-node',
+    `sentinel auth-pass shop ${SECRET}`,
+  ]
+  const sentinel = await startSentinel({ config: config.join('\n') })
+  const env = { HOLDFAST_USER: 'holdfast-node', HOLDFAST_PASSWORD: SECRET }
+  const proxy = await startProxy([sentinel.port], { args: LINKS, env })
+  const following = ['--replicaof', '127.0.0.1', `${portOf(tap)}`]
+  const replica = await startHoldfast({ args: [...NODE, ...SHARING, ...following] })
+
+  await ask(proxy, AUTH, `SET after ${VALUE}`)
+  await expect.poll(() => ask(replica, AUTH, 'MGET before after').catch(String)).toEqual([VALUE, VALUE])
+  const get = (password: string) =>
+    launch(['cli', '-p', portOf(tap), 'get', 'after'], {
+      env: { HOLDFAST_PASSWORD: password, HOLDFAST_ENCRYPT_LINKS: 'yes' },
+    }).ended
+  expect(await get(PASSWORD)).toMatchObject({ code: 0, out: `${VALUE}\n` })
+  expect(await get('wrong')).toMatchObject({ code: 1, err: expect.stringContaining('refused the password') })
+
+  expect(seen).not.toBe('')
+  for (const text of [PASSWORD, SECRET, VALUE, 'wrong', 'AUTH', 'PING']) expect(seen).not.toContain(text)
+})
+
+test('each valid password is a key, so both are during a rotation', async () => {
+  const pings = () => Promise.all(['old', 'new'].map(password => pingBy(primary.port, 'shop', password)))
+  const refused = expect.stringContaining('alert')
+  await ask(primary, AUTH, 'ACL SETUSER shop on >old +ping')
+  expect(await pings()).toEqual(['PONG', refused])
+  await primary.says(/key of an encrypted link fits no password/)
+  await ask(primary, AUTH, 'ACL SETUSER shop >new')
+  expect(await pings()).toEqual(['PONG', 'PONG'])
+  await ask(primary, AUTH, 'ACL SETUSER shop <old')
+  expect(await pings()).toEqual([refused, 'PONG'])
+})
+
+test('a certificate is no substitute for the key, even a trusted one', async () => {
+  const pem = (name: string) =>
+    readFileSync(join(import.meta.dirname, `../../support/kubernetes/api-${name}.pem`))
+  const impostor = await listening(createTlsServer({ cert: pem('cert'), key: pem('key') }))
+  onTestFinished(() => void impostor.close())
+  const { secureContext: _, ...keyed } = keyedBy(['', SECRET])
+  const peer = { host: '127.0.0.1', port: portOf(impostor) }
+  await expect(Conversation.open(peer, 60_000, ['', SECRET], { ...keyed, ca: pem('cert') })).rejects.toThrow(
+    'does not know the key',
+  )
+})
+
+test('a node does not fall back to plain text, and a tool can ask who encrypts', async () => {
+  const plain = await startHoldfast()
+  const replica = await startHoldfast({ args: [...NODE, '--repl-timeout', '1'] })
+  await ask(replica, AUTH, `REPLICAOF 127.0.0.1 ${plain.port}`)
+  await replica.says(/sync started.*sync started/s)
+  expect(await ask(plain, 'INFO commandstats')).not.toMatch(/auth|psync/)
+
+  const answers = [primary, plain].map(({ port }) =>
+    encrypts({ host: '127.0.0.1', port }, { tls: null, timeoutMs: 60_000 }),
+  )
+  expect(await Promise.all(answers)).toEqual([true, false])
+  // MIGRATE may name any server.
+  await ask(replica, AUTH, 'REPLICAOF NO ONE', 'SET k v', `MIGRATE 127.0.0.1 ${plain.port} k 0 60000`)
+  expect(await ask(plain, 'GET k')).toBe('v')
+})
