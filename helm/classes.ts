@@ -179,6 +179,7 @@ export const CHANGES: readonly Change[] = [
           controlToken: 'another-control-token',
         }),
         'tls.enabled': true,
+        'tls.encryptLinks': false,
         'proxy.enabled': false,
       },
       refused: REFUSED,

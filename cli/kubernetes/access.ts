@@ -3,21 +3,31 @@ import { join } from 'node:path'
 import type { Peer } from '../../shared/io/net/conversation.ts'
 import { bareTarget, type Target } from '../core/connect/target.ts'
 import type { TargetFlags } from '../core/flags/flags.ts'
-import { peerOf, readSecret, readSecure, readSentinels, required, TLS_FILES } from './pod.ts'
+import {
+  nodeSecretOf,
+  peerOf,
+  readCredentials,
+  readSecret,
+  readSentinels,
+  required,
+  TLS_FILES,
+} from './pod.ts'
 
 const ANSWER_WITHIN_MS = 5000
 
 /** Reads the Secrets anew, because the kubelet renews their files. */
 export function targetOf(env: NodeJS.ProcessEnv, addresses: readonly Peer[]): Target {
-  const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  const credentials = readCredentials(env)
+  const { password, serverUser: user = '', secure, encryptsLinks } = credentials
   return {
     ...bareTarget(addresses),
     logins: {
       url: undefined,
-      server: password === '' ? undefined : { user: env.HOLDFAST_SERVER_USER ?? '', password },
+      server: password === '' ? undefined : { user, password: nodeSecretOf(credentials) },
       sentinel: password === '' ? undefined : { user: '', password },
     },
-    tls: readSecure(env),
+    tls: secure,
+    isEncrypted: encryptsLinks,
     timeoutMs: ANSWER_WITHIN_MS,
     patienceMs: ANSWER_WITHIN_MS,
   }
@@ -34,6 +44,7 @@ export function releaseTarget(env: NodeJS.ProcessEnv): Target {
 /** The release, as an operator would name it to a tool. */
 export function targetFlagsOf(env: NodeJS.ProcessEnv): TargetFlags {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+  const nodeSeed = readSecret(env, 'HOLDFAST_NODE_SEED_FILE')
   const { HOLDFAST_TLS_FOLDER: tls, HOLDFAST_CLUSTER_SERVICE: url } = env
   return {
     ...(url ? { url } : { sentinel: [required(env, 'HOLDFAST_SENTINELS')], sentinelPassword: password }),
@@ -43,6 +54,6 @@ export function targetFlagsOf(env: NodeJS.ProcessEnv): TargetFlags {
       key: join(tls, TLS_FILES.key),
     }),
     user: env.HOLDFAST_SERVER_USER ?? '',
-    password,
+    password: nodeSecretOf({ password, nodeSeed }),
   }
 }

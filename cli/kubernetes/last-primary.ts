@@ -7,6 +7,7 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { hashOf } from '../../shared/acl/user.ts'
 import { trim, wordsOf } from '../../shared/bytes/ascii.ts'
 import { BeyondRepair, plain, stamped } from '../../shared/disk/checked-text.ts'
 import {
@@ -17,9 +18,11 @@ import {
   setAside,
 } from '../../shared/io/disk/checked-files.ts'
 import type { Answer, Peer } from '../../shared/io/net/conversation.ts'
+import { awaitOpening } from '../../shared/io/net/opening.ts'
+import { keyFinder, linkContext } from '../../shared/io/tls/link-key.ts'
 import { ANSWER_MS, contact } from './contact.ts'
 import { samePeer } from './find-primary.ts'
-import type { Pod } from './pod.ts'
+import { nodeSecretOf, type Pod } from './pod.ts'
 import { serviceOf } from './pod-names.ts'
 import { writeWithTwin } from './volume.ts'
 
@@ -132,11 +135,23 @@ export async function showingNote<T>(pod: Pod, address: string, wait: () => Prom
     socket.setTimeout(ANSWER_MS.quick, () => socket.destroy())
     socket.once('data', () => socket.end(reply))
   }
+  const tls = process.getBuiltinModule('node:tls')
+  const hashes = [pod.password, ...(pod.passwords ?? [])]
+    .flatMap(password => [password, nodeSecretOf({ ...pod, password })])
+    .map(secret => hashOf(Buffer.from(secret)))
+  const screen = (raw: Socket): void => {
+    awaitOpening(raw, ANSWER_MS.quick, opening => {
+      if (opening === 'plain') answer(raw.resume())
+      if (opening !== 'encrypted') return
+      const options = { isServer: true, secureContext: linkContext(), pskCallback: keyFinder(() => hashes) }
+      answer(new tls.TLSSocket(raw, options))
+    })
+  }
   const { cert, key } = pod.secure ?? {}
   const listener =
     pod.secure === null
-      ? createServer(answer)
-      : process.getBuiltinModule('node:tls').createServer({ cert, key }, answer)
+      ? createServer({ pauseOnConnect: true }, screen)
+      : tls.createServer({ cert, key }, answer)
   await once(listener.listen(pod.port, address), 'listening')
   return wait().finally(() => listener.close())
 }

@@ -99,7 +99,7 @@ async function startServer(endpoints: Endpoints | null): Promise<void> {
   void awaitNewName(pod.host, endpoints, foundWithinMs(process.env))
   void awaitPairing(process.env, pod, log)
   // Included, so that the sentinels' CONFIG REWRITE finds no file: it would block the server during a
-  // failover, and make the passwords readable for all, in a file that the next start replaces anyway.
+  // failover, for a file that the next start replaces anyway.
   await run('server', ['--include', config])
 }
 
@@ -142,13 +142,15 @@ async function startSentinel(): Promise<void> {
 async function startProxy(endpoints: Endpoints | null): Promise<void> {
   const { env } = process
   await awaitPairing(env, null, log)
-  env.HOLDFAST_PASSWORD = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
-  env.HOLDFAST_USER ??= env.HOLDFAST_SERVER_USER ?? ''
+  if (agent === null) {
+    env.HOLDFAST_PASSWORD = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
+    env.HOLDFAST_USER ??= env.HOLDFAST_SERVER_USER ?? ''
+  }
   const id = env.HOLDFAST_DEPLOYMENT_ID
   const url = env.HOLDFAST_ANNOUNCE_URL?.replace(/^\w+/, env.HOLDFAST_TLS_FOLDER ? 'rediss' : 'redis')
   const more = [...(id ? ['--deployment-id', id] : []), ...(url ? ['--announce-url', url] : [])]
   if (agent !== null && endpoints !== null) void watchOtherProxies(env, endpoints, log)
-  return run('proxy', [...process.argv.slice(3), ...more, ...(agent?.transportArgs() ?? [])])
+  return run('proxy', [...process.argv.slice(3), ...more, ...(agent?.proxyArgs() ?? [])])
 }
 
 /** Null for a pod that has no access to the API. */

@@ -3,6 +3,7 @@
  * Everything that is the same for all pods is in the configuration that the chart mounts.
  */
 
+import { createHmac } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
@@ -24,8 +25,12 @@ export interface Credentials {
   readonly password: string
   /** As whom it logs in to servers; '' or missing for `default`. */
   readonly serverUser?: string
+  /** Missing or '' if the nodes log in to servers with the password itself; see `nodeSecretOf`. */
+  readonly nodeSeed?: string
   /** Null without TLS. */
   readonly secure: ConnectionOptions | null
+  /** Whether links without TLS are encrypted by a key. */
+  readonly encryptsLinks?: boolean
 }
 
 /** What the pods of both modes have. */
@@ -100,7 +105,21 @@ export function readOwnPod(env: NodeJS.ProcessEnv): OwnPod {
 
 export function readCredentials(env: NodeJS.ProcessEnv): Credentials {
   const password = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
-  return { password, serverUser: env.HOLDFAST_SERVER_USER ?? '', secure: readSecure(env) }
+  return {
+    password,
+    serverUser: env.HOLDFAST_SERVER_USER ?? '',
+    nodeSeed: readSecret(env, 'HOLDFAST_NODE_SEED_FILE'),
+    secure: readSecure(env),
+    encryptsLinks: env.HOLDFAST_ENCRYPT_LINKS === 'yes',
+  }
+}
+
+/**
+ * With which the pods log in to servers. Applications have the password but not the seed, so they cannot
+ * derive it. It changes with the password, so one rotation replaces both.
+ */
+export function nodeSecretOf({ password, nodeSeed }: Pick<Credentials, 'password' | 'nodeSeed'>): string {
+  return nodeSeed ? createHmac('sha256', nodeSeed).update(password).digest('hex') : password
 }
 
 export function readSentinels(env: NodeJS.ProcessEnv): Sentinels {

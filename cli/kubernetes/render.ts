@@ -12,7 +12,7 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { fromUtf8, quoteArg } from '../../shared/config/split-args.ts'
 import { readEdited } from '../../shared/io/disk/config-files.ts'
 import type { Peer } from '../../shared/io/net/conversation.ts'
-import { type OwnPod, type Pod, TLS_FILES } from './pod.ts'
+import { nodeSecretOf, type OwnPod, type Pod, TLS_FILES } from './pod.ts'
 import { serviceOf } from './pod-names.ts'
 import { writePrivate } from './volume.ts'
 
@@ -49,7 +49,7 @@ function writeServer(pod: OwnPod, last: readonly string[]): string {
     lines.push(line('deployment-id', pod.deploymentId), line('deployment-domain', serviceOf(pod.host)))
   if (pod.password !== '') {
     // Another `requirepass` would count as an edit, and end the old password on all servers.
-    lines.push(line('requirepass', pod.passwords?.[0] ?? pod.password), line('masterauth', pod.password))
+    lines.push(line('requirepass', pod.passwords?.[0] ?? pod.password), line('masterauth', nodeSecretOf(pod)))
   }
   for (const [name, path] of Object.entries(pod.backupFiles ?? {}))
     if (path !== '') lines.push(line(name, path))
@@ -68,7 +68,7 @@ export function renderSentinel(pod: Pod): string {
     lines.push(
       line('requirepass', pod.password),
       line('sentinel', 'sentinel-pass', pod.password),
-      line('sentinel', 'auth-pass', pod.primaryName, pod.password),
+      line('sentinel', 'auth-pass', pod.primaryName, nodeSecretOf(pod)),
     )
   }
   lines.push(...access(pod))
@@ -94,14 +94,15 @@ function access(pod: OwnPod): string[] {
   ]
 }
 
-function hashesOf({ password, passwords = [] }: OwnPod): string {
-  return [...new Set([...passwords, password])].map(each => `#${hashOf(Buffer.from(each))}`).join(' ')
+function hashesOf({ password: own, passwords = [] }: OwnPod, nodeSeed = ''): string {
+  const secrets = [...new Set([...passwords, own])].map(password => nodeSecretOf({ password, nodeSeed }))
+  return secrets.map(each => `#${hashOf(Buffer.from(each))}`).join(' ')
 }
 
 /** The mounted configuration may declare the nodes' user, and a user has only one line. */
 function withNodePassword(mounted: string, pod: OwnPod): string {
   if (pod.password === '') return mounted
-  return mounted.replace(new RegExp(`^user ${NODE_USER} on`, 'm'), `$& ${hashesOf(pod)}`)
+  return mounted.replace(new RegExp(`^user ${NODE_USER} on`, 'm'), `$& ${hashesOf(pod, pod.nodeSeed)}`)
 }
 
 function write(pod: OwnPod, name: string, lines: readonly string[], mode: number): string {

@@ -63,6 +63,9 @@ tls:
   # -- A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager makes them; renewed files are read anew. Empty: the
   # release makes a CA and a certificate once, for ten years.
   existingSecret: ""
+  # -- Whether the pods [encrypt their links](../../docs/security.md#links-between-nodes) without TLS for clients. `auto`: a new release does, and
+  # another keeps what it has; true or false restarts the pods.
+  encryptLinks: auto
   # -- Whether clients need a certificate of that CA.
   clientCertificates: false
   # -- Further DNS names for the certificate that the chart makes, such as a load balancer's. Later ones need a new CA, and an event says how to get it.
@@ -415,7 +418,8 @@ securityContext:
 networkPolicy:
   # -- Whether traffic is limited: clients to the ports of data, monitoring to the control ports, pods to each other.
   enabled: true
-  # -- Who may connect to servers, sentinels and proxies, as NetworkPolicyPeers; empty: everybody.
+  # -- Who may connect to servers, sentinels and proxies, as NetworkPolicyPeers. Empty: the pods of the release's namespace, or
+  # everybody if a Service that leads there is not of the type ClusterIP.
   clients: []
   # -- The pods of a [second site](#a-standby-in-a-second-site), as NetworkPolicyPeers. Both releases need it, and the same ports.
   otherSite: []

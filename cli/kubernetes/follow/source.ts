@@ -5,7 +5,7 @@ import { type ConnectionOptions, checkServerIdentity } from 'node:tls'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import { type Credentials, peerOf, readSecret, required, TLS_FILES } from '../pod.ts'
 
-export interface Source extends Peer, Required<Credentials> {
+export interface Source extends Peer, Required<Pick<Credentials, 'password' | 'serverUser' | 'secure'>> {
   /** These two are '' unless they are given. */
   readonly primaryName: string
   readonly sentinelPassword: string

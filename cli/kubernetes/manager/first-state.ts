@@ -87,6 +87,9 @@ export function firstState(wish: Wish, wanted: Wanted, found: Found | null): Sta
     rotation: null,
     controlToken,
     busSecret,
+    // The other site of a release that has served may know neither.
+    nodeSeed: found === null ? wanted.nodeSeed : found.nodeSeed,
+    encryptsLinks: wish.encryptLinks ?? (found === null || found.encryptsLinks),
     hasTls,
     certificate,
     inputs: wanted.inputs,

@@ -87,6 +87,12 @@ export function nextState(
     step(`The servers restart with quorum-writes ${modes.quorumWrites}.`, 'server')
   if (before.inputs !== '' && state.inputs !== before.inputs && wish.inputs.length > 0)
     step(`The Secret ${wish.inputs.join(' or ')} has changed, so the pods restart.`, 'server', 'sentinel')
+  // During a rollout, some pods may still be of 0.7.0.
+  if (rollout === null && wish.encryptLinks !== undefined && wish.encryptLinks !== !!before.encryptsLinks) {
+    state.encryptsLinks = wish.encryptLinks
+    const how = wish.encryptLinks ? 'encrypted' : 'plain'
+    step(`The pods restart with ${how} links.`, 'server', 'sentinel', 'proxy')
+  }
   const own = pods.filter(pod => outdated.has(pod.uid) && !wish.evicted.includes(pod.component))
   const byUser =
     own.length > 0 ? `Delete these pods, one at a time: ${own.map(({ name }) => name).join(', ')}.` : null

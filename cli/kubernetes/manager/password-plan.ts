@@ -1,6 +1,6 @@
 /**
  * The plan for the steps of `holdfast rotate-password`, for pods. They write no files, because a pod takes
- * its passwords from the state at each start, and the nodes' secret is the password itself.
+ * its passwords from the state at each start, and the nodes' secret follows from the password.
  */
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { DEFAULT_USER } from '../../../shared/acl/users.ts'
@@ -16,7 +16,7 @@ export interface PodsPlan extends Plan {
   readonly own: ReadonlySet<string>
 }
 
-export async function planForPods(op: Operation, password: string): Promise<PodsPlan> {
+export async function planForPods(op: Operation, password: string, nodeSecret: string): Promise<PodsPlan> {
   const own = await op.survey()
   const other = own.isCluster ? null : await surveyOtherSite(op.connections, own)
   const sites = [other?.primary ? [other, own] : [own, other ?? []]].flat(2)
@@ -24,7 +24,10 @@ export async function planForPods(op: Operation, password: string): Promise<Pods
   const refusal = members.find(({ answer }) => answer instanceof Refused)
   if (refusal !== undefined) throw refusal.answer
   if (!members.some(each => each.kind === 'server' && answers(each))) throw new Mistake('No server answers.')
-  const passwords = new Map([DEFAULT_USER, NODE_USER].map(user => [user, password]))
+  const passwords = new Map([
+    [DEFAULT_USER, password],
+    [NODE_USER, nodeSecret],
+  ])
   return {
     processes: await inspect(op, members),
     members,

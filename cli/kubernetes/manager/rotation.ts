@@ -13,6 +13,7 @@ import { operate } from '../../core/operation/operation.ts'
 import { directiveOf } from '../../jobs/settings/everywhere.ts'
 import { addPasswords, removePasswords, usePasswords } from '../../jobs/settings/rotation.ts'
 import { releaseTarget } from '../access.ts'
+import { nodeSecretOf, readCredentials } from '../pod.ts'
 import type { State } from '../state/state.ts'
 import type { Next } from './next-state.ts'
 import { type PodsPlan, planForPods } from './password-plan.ts'
@@ -46,9 +47,13 @@ export class Rotation {
     if (state.rotation === null) return null
     const isDue = since === null || passwords.length === 1 || Date.now() >= since + oldMs
     if (!isDue && Date.now() - this.lookedAt < LOOK_EVERY_MS) return null
-    const spareLogins = passwords.flatMap(password => ['', NODE_USER].map(user => ({ user, password })))
+    const ofNodes = (password: string): string => nodeSecretOf({ ...readCredentials(this.env), password })
+    const spareLogins = passwords.flatMap(password => [
+      { user: '', password },
+      { user: NODE_USER, password: ofNodes(password) },
+    ])
     return operate({ ...releaseTarget(this.env), spareLogins }, { title: 'rotate-password' }, async op => {
-      const plan = await planForPods(op, wanted)
+      const plan = await planForPods(op, wanted, ofNodes(wanted))
       const own = { ...plan, processes: plan.processes.filter(({ session }) => plan.own.has(session.where)) }
       if (passwords.length === 1) {
         expectAll(plan, pods)
@@ -67,7 +72,7 @@ export class Rotation {
       if (!isDue) return null
       expectAll(plan, pods)
       for (const { isServer, session } of plan.processes) {
-        if (isServer && (await directiveOf(session, 'masterauth')) !== wanted)
+        if (isServer && (await directiveOf(session, 'masterauth')) !== ofNodes(wanted))
           throw new Mistake(`${session.where} still uses the old password. Change that site's Secret too.`)
       }
       return stepTo({ rotation: { passwords: [wanted], since } }, 'The time of the old password is over.')

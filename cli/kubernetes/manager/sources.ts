@@ -18,6 +18,8 @@ export interface Wanted {
   readonly password?: string | undefined
   readonly controlToken?: string | undefined
   readonly busSecret?: string | undefined
+  /** For a new release. */
+  readonly nodeSeed?: string | undefined
   readonly certificate?: Certificate | undefined
   /** As in the state; '' if a Secret is missing. */
   readonly inputs: string
@@ -25,6 +27,8 @@ export interface Wanted {
 }
 
 const BUS_SECRET_MIN = 16
+/** In the Secret with the password. A standby needs the seed of the active site. */
+const SEED_KEY = 'node-seed'
 const FILES = Object.values(TLS_FILES).join(', ')
 /** Of the users' Secret and the webhook's, which may have further keys for others. */
 const INPUT_KEYS = ['server.acl', 'sentinel.acl', 'url']
@@ -42,7 +46,7 @@ export class Sources {
   }
 
   /** @param known null for a new release */
-  async read({ auth, bus, tls, inputs }: Wish, known: Found | null): Promise<Wanted> {
+  async read({ auth, bus, tls, inputs, isStandby }: Wish, known: Found | null): Promise<Wanted> {
     const problems: string[] = []
     const keysOf = async (source: Source, keys: string[], filling: () => Promise<string[]>) => {
       const secret = await this.secrets.read(source.secret)
@@ -70,6 +74,8 @@ export class Sources {
       latest || newLogin(),
       known?.controlToken || newLogin(),
     )
+    const givenSeed = auth && (await this.secrets.read(auth.secret))?.data[SEED_KEY]?.replace(/\r?\n$/, '')
+    const nodeSeed = givenSeed || (auth === null || isStandby ? undefined : (known?.nodeSeed ?? newLogin()))
     let [busSecret] = await logins(bus, ['secret'], known?.busSecret || newLogin())
     if (busSecret && busSecret.length < BUS_SECRET_MIN) {
       problems.push(`The key secret of the Secret ${bus!.secret} needs ${BUS_SECRET_MIN} characters or more.`)
@@ -92,6 +98,7 @@ export class Sources {
       password,
       controlToken,
       busSecret,
+      nodeSeed,
       certificate: fault ? undefined : certificate,
       inputs: read.includes(undefined) ? '' : hash('sha256', JSON.stringify(texts)),
       problems,

@@ -27,6 +27,10 @@ export interface Wish {
   readonly memory: Memory
   /** A restore, an outside server or another site brings the first data, whose size is not known. */
   readonly bringsData: boolean
+  /** Another site, whose nodes must know the same secret, brings it. */
+  readonly isStandby?: boolean
+  /** Missing for `auto`. */
+  readonly encryptLinks?: boolean
   /** The number of pods of each StatefulSet of servers. */
   readonly servers: Readonly<Record<string, number>>
   readonly auth: (Source & { passwordKey: string; tokenKey: string; oldPasswordSeconds: number }) | null

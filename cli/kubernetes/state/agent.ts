@@ -10,10 +10,11 @@ import { readEdited } from '../../../shared/io/disk/config-files.ts'
 import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-news.ts'
 import { Api } from '../api.ts'
 import { ANSWER_MS, contact } from '../contact.ts'
-import { type Credentials, readCredentials, required, requiredNumber } from '../pod.ts'
+import { type Credentials, nodeSecretOf, readCredentials, required, requiredNumber } from '../pod.ts'
 import { Secrets } from '../secrets.ts'
 import {
   type Directives,
+  linksOf,
   type OwnValues,
   pairsOf,
   sentinelDirectives,
@@ -78,8 +79,12 @@ export class Agent {
   }
 
   /** The arguments of a proxy that overrule the chart's. */
-  transportArgs(): string[] {
-    return pairsOf(this.transport(this.state!)).flatMap(([name, value]) => [`--${name}`, value])
+  proxyArgs(): string[] {
+    const state = this.state!
+    return pairsOf({ ...this.transport(state), ...linksOf(state) }).flatMap(([name, value]) => [
+      `--${name}`,
+      value,
+    ])
   }
 
   private obstacle(): string | null {
@@ -102,6 +107,7 @@ export class Agent {
     const { given, own, part } = this
     const directives = {
       ...this.transport(state),
+      ...linksOf(state),
       'control-tls': own.hasControlTls ? 'yes' : undefined,
       ...(part === 'server'
         ? serverDirectives(state, own)
@@ -114,8 +120,11 @@ export class Agent {
     const { env, state: before } = this
     this.state = state
     putInForce(env, state)
-    if (this.part === 'proxy')
-      Object.assign(env, { HOLDFAST_PASSWORD: state.password, HOLDFAST_USER: env.HOLDFAST_SERVER_USER })
+    if (this.part === 'proxy') {
+      env.HOLDFAST_USER = env.HOLDFAST_SERVER_USER
+      env.HOLDFAST_PASSWORD = nodeSecretOf(readCredentials(env))
+      env.HOLDFAST_SENTINEL_PASSWORD = state.password
+    }
     // The server waits for the disk here, so the figures that often change are not worth a copy.
     if (this.part !== 'server' || (before !== null && lastingOf(before) === lastingOf(state))) return
     try {
@@ -164,8 +173,9 @@ export class Agent {
 
 /** What a process takes from the state at its start. */
 function startOf(state: State): string {
-  const { modes, maxmemory, password, rotation, busSecret, hasTls } = state
-  return JSON.stringify([modes, maxmemory, password, rotation?.passwords, busSecret, hasTls])
+  const { modes, maxmemory, password, rotation, busSecret, hasTls, nodeSeed, encryptsLinks } = state
+  const logins = [password, rotation?.passwords, busSecret, nodeSeed]
+  return JSON.stringify([modes, maxmemory, logins, hasTls, encryptsLinks])
 }
 
 function lastingOf(state: State): string {

@@ -43,6 +43,11 @@ export function transportOf(state: State, own: OwnValues, port: number, tlsFolde
   }
 }
 
+/** Every pod accepts encrypted links, so the pods can begin and end them in any order. */
+export function linksOf({ encryptsLinks }: State): Directives {
+  return { 'encrypt-links': encryptsLinks ? 'yes' : 'accept' }
+}
+
 export function usesNodeUser({ sharing, password }: State): boolean {
   return sharing === 'yes' && password !== ''
 }

@@ -30,6 +30,7 @@ export function putFile(path: string, text: string | Uint8Array): void {
 export function putInForce(env: NodeJS.ProcessEnv, state: State): void {
   const files = {
     password: state.password,
+    'node-seed': state.nodeSeed ?? '',
     'control-token': state.controlToken,
     'cluster-secret': state.busSecret,
     passwords: JSON.stringify(state.rotation?.passwords ?? []),
@@ -52,6 +53,8 @@ function setVariables(env: NodeJS.ProcessEnv, state: State): void {
   const path = (name: string, isThere: unknown): string => (isThere ? runPath(env, name) : '')
   Object.assign(env, {
     HOLDFAST_PASSWORD_FILE: path('password', state.password),
+    HOLDFAST_NODE_SEED_FILE: path('node-seed', state.nodeSeed && usesNodeUser(state)),
+    HOLDFAST_ENCRYPT_LINKS: state.encryptsLinks ? 'yes' : '',
     HOLDFAST_PASSWORDS_FILE: path('passwords', true),
     HOLDFAST_CONTROL_TOKEN_FILE: path('control-token', state.controlToken),
     HOLDFAST_CLUSTER_SECRET_FILE: path('cluster-secret', state.busSecret),

@@ -57,6 +57,10 @@ const found = record({
   password: anyString,
   controlToken: anyString,
   busSecret: anyString,
+  /** See `nodeSecretOf`. A release that began with 0.7.0 has none. */
+  nodeSeed: optional(anyString),
+  /** Whether the pods open their links with `encrypt-links`. Those of 0.7.0 accept none. */
+  encryptsLinks: optional(flag),
   hasTls: flag,
   /** It is there before TLS is switched on, and until it is off. */
   certificate: orNull(certificate),

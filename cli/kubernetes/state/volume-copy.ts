@@ -52,7 +52,7 @@ export function foundOnVolume(env: NodeJS.ProcessEnv): Found | null {
       sharedConfig: directive('shared-config') === 'yes' ? 'yes' : 'no',
     },
     maxmemory: Number(parseMemory(directive('maxmemory'))),
-    password: directive('masterauth'),
+    password: directive('requirepass'),
     controlToken: directive('control-token'),
     busSecret: directive('cluster-secret'),
     hasTls: Number(directive('tls-port')) > 0,

@@ -21,6 +21,10 @@ forNew: {quorumWrites: "{{ include "holdfast.againstQuorum" . | empty | ternary 
 againstQuorum: {{ include "holdfast.quorumConflict" (dict "server" $values.server "mode" "durable") | quote }}
 memory: {{ include "holdfast.memory" . }}
 bringsData: {{ or $values.backup.restore.from $values.follow.host $values.site.standbyOf | empty | not }}
+isStandby: {{ empty $values.site.standbyOf | not }}
+{{- if kindIs "bool" $values.tls.encryptLinks }}
+encryptLinks: {{ $values.tls.encryptLinks }}
+{{- end }}
 servers: {{ omit (include "holdfast.statefulSets" . | fromJson) (printf "%s-sentinel" (include "holdfast.fullname" .)) | toJson }}
 auth:
   {{- with $values.auth }}{{ if .enabled }}

@@ -8,7 +8,17 @@
 {{- define "holdfast.portOf" -}}
 {{- regexFind "^\\w+://[^/?#]*" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "http:" . | ternary 80 443) -}}
 {{- end }}
+{{- /* "true" if a release of 0.7.0 admits every pod, and the values name no clients. They may be anywhere, so that stays. */ -}}
+{{- define "holdfast.staysOpen" -}}
+{{- $live := lookup "networking.k8s.io/v1" "NetworkPolicy" (include "holdfast.namespaceName" .) (printf "%s-server" (include "holdfast.fullname" .)) | default dict -}}
+{{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.clients) (not (dig "metadata" "annotations" "holdfast.io/clients" "" $live)) -}}
+{{- range dig "spec" "ingress" list $live -}}
+{{- if and (not .from) .ports (eq (toString (first .ports).port) (toString $.Values.server.port)) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
+{{- $staysOpen := include "holdfast.staysOpen" . }}
 {{- $isCluster := .Values.cluster.enabled }}
 {{- range $component := include "holdfast.components" . | fromJsonArray }}
 {{- $part := get $.Values $component }}
@@ -21,7 +31,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "holdfast.fullname" $ }}-{{ $component }}
-  {{- include "holdfast.metadata" (dict "root" $ "component" $component) }}
+  {{- include "holdfast.metadata" (dict "root" $ "component" $component "own" (empty $staysOpen | ternary (dict "holdfast.io/clients" "limited") dict)) }}
 spec:
   podSelector:
     matchLabels:
@@ -68,9 +78,18 @@ spec:
         - protocol: TCP
           port: {{ . }}
         {{- end }}
+      {{- $isOpen := $staysOpen }}
+      {{- range get (dict "server" (list "primary" "replica")) $component | default (list $component) }}
+      {{- $isOpen = or $isOpen (ne (get $.Values.services .).type "ClusterIP") }}
+      {{- end }}
       {{- with $.Values.networkPolicy.clients }}
       from:
         {{- toYaml . | nindent 8 }}
+      {{- else }}
+      {{- if not $isOpen }}
+      from:
+        - podSelector: {}
+      {{- end }}
       {{- end }}
     - ports:
         - protocol: TCP

@@ -305,6 +305,15 @@ test('over the volumes of 0.7.0 a release has their modes and their password', a
   expect([modes(), binding(api.objects).password]).toEqual(['no', password])
 })
 
+test('a release of 0.7.0 keeps its clients in other namespaces, and is told how to close its doors', async () => {
+  const clients = () => find(api.objects, 'NetworkPolicy', 'holdfast-proxy').spec.ingress[1].from
+  await install({}, OLD)
+  for (let n = 0; n < 2; n++) {
+    expect(await upgrade()).toMatch(/networkPolicy.clients=.*tls.encryptLinks=true/s)
+    expect([clients(), stateIn(api.objects)!.encryptsLinks]).toEqual([undefined, undefined])
+  }
+})
+
 test('over kept volumes, the proxy yields to other values, and quorum writes name the way out', async () => {
   await install()
   await helm('uninstall')

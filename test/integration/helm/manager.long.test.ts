@@ -73,6 +73,11 @@ test('manifests without values become a release with a password, quorum writes a
   await expect.poll(pending).toBe('')
 })
 
+test('its links are encrypted, and applications have another password than the nodes', async () => {
+  expect(await ask(SERVERS[0], 'CONFIG GET encrypt-links')).toBe('encrypt-links,yes')
+  expect(await ask(SERVERS[0], 'CONFIG GET masterauth')).toMatch(/^masterauth,\w{64}$/)
+})
+
 test('a sync that wipes the Secrets changes nothing', async () => {
   const texts = () => [textsOf(release.objects, 'holdfast-auth'), stateIn(release.objects)?.password]
   const before = texts()
@@ -98,6 +103,7 @@ test('a state of a later release stops the manager, and stays', async () => {
 
 test('a new password in the Secret is rotated in, although a server and the manager are killed', async () => {
   const { password: old } = binding(release.objects)
+  const [, oldOfNodes] = (await ask(SERVERS[0], 'CONFIG GET masterauth')).split(',')
   release.patch(find(release.objects, 'Secret', 'holdfast-auth'), { data: { password: btoa('second') } })
   await expect.poll(() => stateIn(release.objects)!.rotation).not.toBeNull()
   for (const pod of [SERVERS[2], MANAGER]) await release.replace(pod)
@@ -108,6 +114,7 @@ test('a new password in the Secret is rotated in, although a server and the mana
   apply({ 'auth.oldPasswordSeconds': 0 })
   await expect.poll(() => stateIn(release.objects)!.rotation).toBeNull()
   await expect.poll(() => pings(old)).toEqual(ALL.map(() => expect.stringContaining('WRONGPASS')))
+  for (const pod of SERVERS) expect(await ask(pod, `AUTH holdfast-node ${oldOfNodes}`)).toContain('WRONGPASS')
   await expectService()
 })
 

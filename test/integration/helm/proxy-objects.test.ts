@@ -37,6 +37,14 @@ test('applications get the proxy, whose Service opens only their port', async ()
   })
 })
 
+test("only the release's namespace may connect, unless a Service leads there from outside", () => {
+  const clientsOf = (part: string) =>
+    (find(manifest, 'NetworkPolicy', `holdfast-${part}`).spec as { ingress: { from?: unknown }[] }).ingress[1]
+      .from
+  const namespace = [{ podSelector: {} }]
+  expect(['server', 'sentinel', 'proxy'].map(clientsOf)).toEqual([namespace, namespace, undefined])
+})
+
 test('Prometheus sends its token to no proxy, which has no HTTPS', () => {
   const { endpoints } = find(manifest, 'ServiceMonitor', 'holdfast').spec as { endpoints: { port: string }[] }
   expect(endpoints.map(each => [each.port, 'authorization' in each])).toEqual([

@@ -52,8 +52,19 @@ describe('the past of a release', () => {
 })
 
 describe('the first state', () => {
+  test("has encrypted links and the nodes' own secret if the release is new, or has had them", () => {
+    const of = (found: Found | null, wish = WISH) => {
+      const { encryptsLinks, nodeSeed } = firstState(wish, { ...WANTED, nodeSeed: 'fresh' }, found)!
+      return [encryptsLinks, nodeSeed]
+    }
+    expect(of(null)).toEqual([true, 'fresh'])
+    expect(of(null, { ...WISH, encryptLinks: false })).toEqual([false, 'fresh'])
+    expect(of(EARLIER)).toEqual([undefined, undefined])
+    expect(of({ ...STATE, encryptsLinks: true, nodeSeed: 'kept' })).toEqual([true, 'kept'])
+  })
+
   test('of a new release has all modes, except those that the values switch off', () => {
-    expect(firstState(WISH, WANTED, null)).toEqual({ ...STATE, stage: 'new' })
+    expect(firstState(WISH, WANTED, null)).toEqual({ ...STATE, stage: 'new', encryptsLinks: true })
     expect(firstState({ ...WISH, given: { quorumWrites: 'no' }, proxy: null }, WANTED, null)).toMatchObject({
       modes: { quorumWrites: 'no', sharedConfig: 'yes', proxy: false },
       usesProxy: false,

@@ -25,6 +25,13 @@ test('only a rotation changes the password, but the control token changes at onc
   expect(state).toEqual({ ...STATE, controlToken: 'other' })
 })
 
+test('links are encrypted on request, but not while pods of an earlier release may be left', () => {
+  expect(next(STATE, { encryptLinks: true }, ROLLING).state).toEqual(STATE)
+  const { state } = next(STATE, { encryptLinks: true })
+  expect(state).toEqual({ ...STATE, encryptsLinks: true, outdated: NAMES })
+  expect(next(state, {}, REPLACED).state).toMatchObject({ encryptsLinks: true, outdated: [] })
+})
+
 test('a maxmemory that is too low for the data is put off, and the servers restart when it fits', () => {
   const wish = { memory: { ...WISH.memory, isComputed: false, maxmemory: 100 * MIB } }
   const full = next({ ...STATE, needs: needsOf(400 * MIB, false) }, wish).state

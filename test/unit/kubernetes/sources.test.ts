@@ -31,7 +31,9 @@ describe('logins', () => {
     expect(password).toMatch(/^[0-9a-f]{32}$/)
     expect(new Set([password, token, secret]).size).toBe(3)
     expect([texts('r-auth'), texts('r-bus')]).toEqual([{ password, token }, { secret }])
-    expect(await sources.read(wish, null)).toEqual(wanted)
+    expect(await sources.read(wish, { ...STATE, nodeSeed: wanted.nodeSeed })).toEqual(wanted)
+    // A standby needs the seed of the active site.
+    expect((await sources.read({ ...wish, isStandby: true }, null)).nodeSeed).toBeUndefined()
   })
 
   test('are put back into a wiped Secret', async () => {

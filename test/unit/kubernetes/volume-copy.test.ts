@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from 'vitest'
 import { checkCopy, FROM_STATE, foundOnVolume, keepCopy } from '../../../cli/kubernetes/state/volume-copy.ts'
 import { STATE } from '../../support/kubernetes/states.ts'
 
-const CONFIG = 'replica-announce-ip r-0.r-data.shop\nmaxmemory 1\nmasterauth "sé same"\nmaxmemory 2mb\n'
+const CONFIG = 'replica-announce-ip r-0.r-data.shop\nmaxmemory 1\nrequirepass "sé same"\nmaxmemory 2mb\n'
 const CONFIGURED = {
   modes: { quorumWrites: 'no', sharedConfig: 'no' },
   maxmemory: 2 * 2 ** 20,
