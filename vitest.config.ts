@@ -138,7 +138,9 @@ function project(name: string, options: Options) {
 }
 
 function withProcesses(name: string, options: Options = {}) {
-  return project(name, { globalSetup: ['test/support/programs.ts'], ...options })
+  // With the empty variable, `up` and the library make no password.
+  const env = { HOLDFAST_PASSWORD: '', ...options.env }
+  return project(name, { globalSetup: ['test/support/programs.ts'], ...options, env })
 }
 
 /** At its low priority such a test may take any time, so it has no limit of its own. */

@@ -21,7 +21,7 @@ export interface ServerOptions {
    * The directory for RDB and append only files; it is kept. Default: a temporary one, which stop() removes.
    */
   dir?: string | undefined
-  /** The password of the default user. */
+  /** The password of the default user; a random one by default, and '' for none. */
   password?: string | undefined
   config?: Directives | undefined
   /** How long a start, a failover or another change may take. Default: 60000. */
@@ -60,9 +60,9 @@ export interface ApplianceOptions {
   replicas?: number | undefined
   /** Default: 3. A majority of them is the quorum. */
   sentinels?: number | undefined
-  /** The password of the servers' default user. */
+  /** The password of the servers' default user; a random one by default, and '' for none. */
   password?: string | undefined
-  /** The password of the sentinels' default user. */
+  /** The password of the sentinels' default user; that of the servers by default, and '' for none. */
   sentinelPassword?: string | undefined
   /**
    * With `receipt`, `durable` or `fsync` no failover loses an acknowledged write; a majority of the servers must

@@ -5,8 +5,8 @@ import { cacheConflict } from '../core/local/cache.ts'
 import { mostShards } from '../core/local/layout.ts'
 import type * as api from './api.d.ts'
 import { ClusterAppliance } from './cluster-appliance.ts'
-import { hasQuorumWrites, NODES_MAX, REPLICAS } from './defaults.ts'
-import { checkDirectives, checkOptions, directives, integer, oneOf, text } from './options.ts'
+import { hasQuorumWrites, NODES_MAX, passwordOr, REPLICAS } from './defaults.ts'
+import { anyText, checkDirectives, checkOptions, directives, integer, oneOf, text } from './options.ts'
 import { SentinelAppliance } from './sentinel-appliance.ts'
 
 type Options = api.ApplianceOptions & { shards?: number | undefined }
@@ -14,9 +14,10 @@ type Options = api.ApplianceOptions & { shards?: number | undefined }
 export function startAppliance(options: api.ClusterOptions): Promise<api.ClusterAppliance>
 export function startAppliance(options?: api.ApplianceOptions): Promise<api.Appliance>
 export async function startAppliance(given: Options = {}): Promise<api.Appliance | api.ClusterAppliance> {
-  const options = SentinelAppliance.withInherited(given)
-  check(options)
-  const { shards } = options
+  const asked = SentinelAppliance.withInherited(given)
+  check(asked)
+  const { shards } = asked
+  const options = asked.standbyOf === undefined ? withPasswords(asked) : asked
   const appliance =
     shards === undefined ? new SentinelAppliance(options) : new ClusterAppliance({ ...options, shards })
   try {
@@ -28,6 +29,11 @@ export async function startAppliance(given: Options = {}): Promise<api.Appliance
   }
 }
 
+function withPasswords(options: Options): Options {
+  const password = passwordOr(options.password)
+  return { ...options, password, sentinelPassword: passwordOr(options.sentinelPassword, password ?? '') }
+}
+
 function check(options: Options): void {
   const isCluster = options?.shards !== undefined
   checkOptions(options, {
@@ -35,8 +41,8 @@ function check(options: Options): void {
     name: text,
     replicas: integer(isCluster ? 0 : 1, NODES_MAX),
     sentinels: integer(1, NODES_MAX),
-    password: text,
-    sentinelPassword: text,
+    password: anyText,
+    sentinelPassword: anyText,
     quorumWrites: oneOf(QUORUM_MODES),
     cache: { wanted: 'true or false', accepts: value => typeof value === 'boolean' },
     standbyOf: {

@@ -19,6 +19,8 @@ export const text: Rule = {
   accepts: value => typeof value === 'string' && value !== '',
 }
 
+export const anyText: Rule = { wanted: 'a string', accepts: value => typeof value === 'string' }
+
 export const directives: Rule = {
   wanted: 'an object of directives',
   accepts: value => typeof value === 'object' && value !== null && !Array.isArray(value),

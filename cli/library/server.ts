@@ -2,7 +2,8 @@
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type * as api from './api.d.ts'
-import { checkDirectives, checkOptions, directives, integer, TIMEOUT_MS, text } from './options.ts'
+import { passwordOr } from './defaults.ts'
+import { anyText, checkDirectives, checkOptions, directives, integer, TIMEOUT_MS, text } from './options.ts'
 import { reservePort } from './ports.ts'
 import { TestNode } from './test-node.ts'
 import { Workspace } from './workspace.ts'
@@ -11,12 +12,13 @@ export const startServer: typeof api.startServer = async (options: api.ServerOpt
   const rules = {
     port: integer(0, 65535),
     dir: text,
-    password: text,
+    password: anyText,
     config: directives,
     timeoutMs: integer(1),
   }
   checkOptions(options, rules)
-  const { port, password, config = {}, timeoutMs = TIMEOUT_MS } = options
+  const { port, config = {}, timeoutMs = TIMEOUT_MS } = options
+  const password = passwordOr(options.password)
   checkDirectives(config)
   const dir = options.dir === undefined ? undefined : resolve(options.dir)
   if (dir !== undefined) mkdirSync(dir, { recursive: true })

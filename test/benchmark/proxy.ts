@@ -39,7 +39,12 @@ export async function proxy({ rounds, quick }: Options): Promise<Row[]> {
   const { startAppliance }: typeof library = await import('holdfast')
   // No snapshot may fall into one side's turn.
   const config = { save: '', 'auto-aof-rewrite-percentage': 0 }
-  await using appliance = await startAppliance({ quorumWrites: 'receipt', downAfterMs: 60_000, config })
+  await using appliance = await startAppliance({
+    password: '',
+    quorumWrites: 'receipt',
+    downAfterMs: 60_000,
+    config,
+  })
   const [primary, port] = [await appliance.primary(), await freePort()]
   using haproxy = await startHaproxy(
     port,

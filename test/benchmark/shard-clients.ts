@@ -60,7 +60,7 @@ function row(what: string, other: string, [base, ours, control]: number[], most:
 export async function shardClients({ quick, rounds }: Options): Promise<Row[]> {
   await preparePrograms()
   await using stack = new AsyncDisposableStack()
-  const common = { quorumWrites: 'receipt', timeoutMs: 300_000 } as const
+  const common = { password: '', quorumWrites: 'receipt', timeoutMs: 300_000 } as const
   const one = stack.adopt(await startAppliance(common), each => each.stop())
   const config = { 'pipeline-order': 'release' }
   const three = stack.adopt(await startAppliance({ ...common, shards: 3, config }), each => each.stop())

@@ -104,7 +104,7 @@ async function failuresOf(unit: string): Promise<string[]> {
   await using stack = new AsyncDisposableStack()
   if (isAtUrl) {
     const config = { 'enable-debug-command': 'yes', 'enable-protected-configs': 'yes' }
-    const appliance = await startAppliance({ quorumWrites: 'receipt', config })
+    const appliance = await startAppliance({ password: '', quorumWrites: 'receipt', config })
     stack.defer(() => appliance.stop())
     const { hostname, port } = new URL(appliance.url)
     args.push('--host', hostname, '--port', port, '--tags', '-needs:repl')

@@ -50,11 +50,7 @@ async function make(verb: string, directory = data): Promise<{ code: number; sai
 
 function up(...settings: string[]): void {
   output = ''
-  running = spawn('make', [...makeArguments('up'), ...settings], {
-    cwd: root,
-    detached: true,
-    env: { ...process.env, HOLDFAST_PASSWORD: '' },
-  })
+  running = spawn('make', [...makeArguments('up'), ...settings], { cwd: root, detached: true })
   for (const stream of [running.stdout, running.stderr]) {
     stream?.on('data', chunk => {
       output += chunk

@@ -173,12 +173,15 @@ test('an appliance that cannot fail over says so, and comes back with its data',
 })
 
 test('with quorum writes a write outlasts its primary, and an appliance without a majority comes back', async () => {
+  vi.stubEnv('HOLDFAST_PASSWORD', undefined)
+  onTestFinished(() => void vi.stubEnv('HOLDFAST_PASSWORD', ''))
   await using appliance = await startAppliance({
     quorumWrites: 'receipt',
     sentinels: 1,
     config: { ...config, user: ['reader', 'on', '>one', '~*', '+get'] },
   })
   const [first] = appliance.servers
+  for (const { url } of [first, appliance.sentinels[0], appliance]) expect(url).toMatch(/\/default:\w{48}@/)
   expect(await ask(first.url, 'INFO', 'quorum')).toContain('quorum_members_online:3')
   const redis = new Redis(appliance.url, { retryStrategy: null })
   onTestFinished(() => redis.disconnect())
