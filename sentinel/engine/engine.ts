@@ -177,7 +177,9 @@ export class SentinelEngine {
   private refusal(client: Client, entry: CommandEntry, args: Args): string | null {
     const { arity } = entry
     const arityFits = arity > 0 ? args.argc === arity : args.argc >= -arity
-    if (!arityFits || entry.run === null) return wrongArity(entry.name)
+    // A tool sends a command without its arguments, to learn whether it may run it.
+    if (!arityFits || entry.run === null)
+      return refuseStranger(this.ctx, client, entry, args) ?? wrongArity(entry.name)
     const { host, now } = this.ctx
     const mayAsk = (entry.flags & flagBit.no_auth) !== 0 || !host.users.passwordNeeded
     const isGuest =

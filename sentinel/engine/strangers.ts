@@ -39,6 +39,7 @@ export function refuseStranger(
   args: Args,
 ): string | null {
   if (!GUARDED.test(name) || !isStranger(ctx, client)) return null
-  const showsNoSecret = name === 'sentinel|config' && args.is(2, 'GET') && !ctx.sentinel.state.sentinelPass
+  const showsNoSecret =
+    name === 'sentinel|config' && args.argc > 2 && args.is(2, 'GET') && !ctx.sentinel.state.sentinelPass
   return showsNoSecret ? null : DENIED
 }

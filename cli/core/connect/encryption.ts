@@ -8,14 +8,13 @@ import { attempt, Refused } from '../errors/failure.ts'
 import { Mistake } from '../errors/mistake.ts'
 import { type Address, isLoopbackHost } from '../io/address.ts'
 import { ports, type Stream } from '../io/ports.ts'
+import { loginsFor } from './log-in.ts'
 import type { Target } from './target.ts'
 
 export async function connectTo(address: Address, target: Target): Promise<Stream> {
   const { connect, encrypts } = ports()
-  const { logins, spareLogins = [], tls, isEncrypted } = target
-  const given = [logins.url, logins.server, logins.sentinel, ...spareLogins].flatMap(login =>
-    login?.password && (login.isFor?.(address) ?? true) ? [login] : [],
-  )
+  const { tls, isEncrypted } = target
+  const given = loginsFor(address, target)
   if (tls !== null || 'path' in address || given.length === 0) return connect(address, target)
   const isAble = isEncrypted || (!isLoopbackHost(address.host) && (await encrypts?.(address, target)))
   if (!isAble) return connect(address, target)

@@ -19,10 +19,17 @@ type Taken = Promise<Login | undefined>
 
 /** Also makes sure that a node of the target's appliance is that node. */
 export async function logIn(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
+  peer.proofs = loginsFor(address, target).map(({ password }) => password)
   const taken = await offerLogins(peer, address, kind, target)
   if (target.appliance?.nodeAt(address) !== undefined)
     target.appliance.expectNode(address, (await peer.infoIfAllowed('server')).pid)
   return taken
+}
+
+/** All that have a password, and may be sent there. */
+export function loginsFor(address: Address, { logins, spareLogins = [] }: Target): Login[] {
+  const all = [logins.url, logins.server, logins.sentinel, ...spareLogins]
+  return all.flatMap(login => (login?.password && (login.isFor?.(address) ?? true) ? [login] : []))
 }
 
 async function offerLogins(peer: Questioner, address: Address, kind: Kind, target: Target): Taken {
@@ -39,9 +46,6 @@ async function offerLogins(peer: Questioner, address: Address, kind: Kind, targe
   if (own.length > 0 && denied === null) return own[0]
   const greeting = await greet(peer, 'PING')
   if (greeting === null || !greeting.startsWith('NOAUTH')) {
-    // A sentinel without a password takes changes from those who know the servers' password.
-    const [ofServers] = own.length === 0 && kind === 'sentinel' ? given(server) : []
-    if (ofServers?.password) await authenticate(peer, { ...ofServers, user: 'default' })
     if (denied === null) return
     // The user of one kind need not exist on a process of the other kind that is open to all.
     const error = kind === 'server' ? '' : await peer.errorOf('SENTINEL', 'MYID')

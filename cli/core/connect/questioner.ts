@@ -12,7 +12,16 @@ export class Declined {
   }
 }
 
+/** How a sentinel without a password asks for that of its servers (sentinel/engine/strangers.ts). */
+const WANTS_PROOF = 'DENIED This sentinel holds passwords'
+
+function wantsProof(reply: unknown): boolean {
+  return reply instanceof Declined && reply.text.startsWith(WANTS_PROOF)
+}
+
 export abstract class Questioner {
+  /** What such a sentinel is offered. */
+  proofs: readonly string[] = []
   abstract readonly where: string
   abstract readonly isOpen: boolean
   /** What its host name was resolved to; '' for a unix socket. */
@@ -30,16 +39,26 @@ export abstract class Questioner {
 
   abstract close(): void
 
+  private async insist<T>(words: readonly (string | Buffer)[]): Promise<T | Declined> {
+    let reply = await this.request<T>(words)
+    for (const password of this.proofs) {
+      if (!wantsProof(reply)) break
+      await this.request(['AUTH', 'default', password])
+      reply = await this.request<T>(words)
+    }
+    return reply
+  }
+
   /** Like `request`, but an error reply is a Mistake. */
   async ask<T>(...words: string[]): Promise<T> {
-    const reply = await this.request<T>(words)
+    const reply = await this.insist<T>(words)
     if (!(reply instanceof Declined)) return reply
     throw new Refused(sentence(`${this.where} refused ${words.slice(0, 2).join(' ')}: ${reply.text}`))
   }
 
   /** The text of the error reply to a request, or null if it has another reply. */
   async errorOf(...words: (string | Buffer)[]): Promise<string | null> {
-    const reply = await this.request(words)
+    const reply = await this.insist(words)
     return reply instanceof Declined ? reply.text : null
   }
 

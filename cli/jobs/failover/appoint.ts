@@ -30,6 +30,7 @@ export async function refuseUnfitSentinels(op: Operation, { sentinels }: Watch):
   for (const sentinel of sentinels.filter(answers)) {
     const error = await op.errorOf(sentinel, 'SENTINEL', 'RELOCATE')
     if (error?.startsWith('ERR wrong number')) continue
+    if (error?.startsWith('DENIED')) throw new Refusal(`${sentinel.where} says: ${error.slice(0, -1)}`)
     const manual = 'use REPLICAOF on the servers, then SENTINEL REMOVE and MONITOR'
     throw new Refusal(`${sentinel.where} lacks SENTINEL RELOCATE, or this user may not run it; ${manual}`)
   }

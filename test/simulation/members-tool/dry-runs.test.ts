@@ -46,6 +46,14 @@ test('without CONFIG and REPLICAOF, jobs work or name the line for the files', a
   expect(it.ask(it.primary(), 'GET k')).toBe('$1\r\nv')
 })
 
+test("sentinels without a password relocate for a tool that knows their servers' password", async () => {
+  const it = await Estate.founded('no')
+  for (const { state } of it.sentinels.values()) state.masters.get('m').authPass = 'secret'
+  const line = `relocate --servers ${[1, 2, 3].map(at)} --primary ${at(2)}`
+  await expectRefused(it, line, /DENIED This sentinel holds passwords/)
+  expect(await it.holdfast(`${line} -a secret`)).toMatchObject({ code: 0 })
+})
+
 test('the mode changes, and a sync set accepts a loss', async () => {
   const it = await Estate.founded('no')
   await expectDone(it, 'quorum-writes receipt')
