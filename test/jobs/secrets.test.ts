@@ -162,7 +162,7 @@ async function changeInPod(bed: SimulatedTestbed, scene: Scene, variant = ''): P
   }
   await new ToolProcess(bed.world, {}).finish(() =>
     operate(releaseTarget(env), { title: 'rotate-password' }, async op => {
-      const plan = await planForPods(op, 'new')
+      const plan = await planForPods(op, 'new', 'new')
       await addPasswords(plan)
       await usePasswords(plan)
     }),

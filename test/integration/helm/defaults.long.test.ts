@@ -305,12 +305,12 @@ test('over the volumes of 0.7.0 a release has their modes and their password', a
   expect([modes(), binding(api.objects).password]).toEqual(['no', password])
 })
 
-test('a release of 0.7.0 keeps its clients in other namespaces, and is told how to close its doors', async () => {
+test('a release of 0.7.0 keeps its clients in other namespaces, and is told how to end that', async () => {
   const clients = () => find(api.objects, 'NetworkPolicy', 'holdfast-proxy').spec.ingress[1].from
   await install({}, OLD)
   for (let n = 0; n < 2; n++) {
-    expect(await upgrade()).toMatch(/networkPolicy.clients=.*tls.encryptLinks=true/s)
-    expect([clients(), stateIn(api.objects)!.encryptsLinks]).toEqual([undefined, undefined])
+    expect(await upgrade()).toContain('Every pod of the cluster may connect, as before')
+    expect(clients()).toBeUndefined()
   }
 })
 

@@ -10,6 +10,8 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: server
+    annotations:
+      holdfast.io/clients: limited
   spec:
     podSelector:
       matchLabels:
@@ -37,6 +39,8 @@
             port: 6379
           - protocol: TCP
             port: 6378
+        from:
+          - podSelector: {}
       - ports:
           - protocol: TCP
             port: 9379
@@ -87,6 +91,8 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: manager
+    annotations:
+      holdfast.io/clients: limited
   spec:
     podSelector:
       matchLabels:
@@ -143,6 +149,8 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: sentinel
+    annotations:
+      holdfast.io/clients: limited
   spec:
     podSelector:
       matchLabels:
@@ -166,6 +174,8 @@
       - ports:
           - protocol: TCP
             port: 26379
+        from:
+          - podSelector: {}
       - ports:
           - protocol: TCP
             port: 29379
@@ -216,6 +226,8 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
       app.kubernetes.io/component: proxy
+    annotations:
+      holdfast.io/clients: limited
   spec:
     podSelector:
       matchLabels:
@@ -241,6 +253,8 @@
             port: 6379
           - protocol: TCP
             port: redis
+        from:
+          - podSelector: {}
       - ports:
           - protocol: TCP
             port: 9379
@@ -451,7 +465,7 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
   data:
-    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
+    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"receipt","sharedConfig":"yes"},"given":{},"inputs":[],"isStandby":false,"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
       holdfast-1.holdfast-data.default.svc.cluster.local:6379
