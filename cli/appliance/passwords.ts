@@ -144,7 +144,7 @@ function isDefault(user: string): boolean {
   return user === '' || user === 'default'
 }
 
-/** Logs, and the files of earlier releases, are readable for all, so their directory has to keep others out. */
+/** Logs, and the files of earlier releases, are readable for all, so their directory keeps others out. */
 export function hidePasswords(nodes: readonly Node[]): void {
   for (const { node, isOpen } of accessOf(nodes)) if (!isOpen) chmodSync(node.directory, PRIVATE)
 }

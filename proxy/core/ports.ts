@@ -26,8 +26,8 @@ export interface ProxyPorts {
   readonly batch: SendBatch
   /**
    * Like `Network.dial`, but the transport never keeps the caller's buffer.
-   * @param as `anonymous`: with TLS, the proxy shows no certificate. `probe`: it sends nothing, so it needs no
-   *   handshake, for which a busy server would have no time
+   * @param as `anonymous`: with TLS, the proxy shows no certificate. `probe`: it sends nothing, so it needs
+   *   no handshake, for which a busy server would have no time
    */
   dial(to: Address, events: DialEvents, as?: 'anonymous' | 'probe'): Transport
   /** The proxy's own, which may change while it runs. */

@@ -1,8 +1,8 @@
 /**
  * The few functions of the C library for which Node has no equivalent: a datagram to a unix socket (used by
  * sd_notify), a higher limit on open files, a lock on a file, a duplicate of a descriptor and whether it
- * has room, a look at unread bytes, disk space reserved for a file, returning memory and cached pages to the system, yielding the
- * processor, and the affinity of threads.
+ * has room, a look at unread bytes, disk space reserved for a file, returning memory and cached pages to
+ * the system, yielding the processor, and the affinity of threads.
  */
 import type { DynamicLibrary } from 'node:ffi'
 import { loadFfi } from './ffi.ts'
@@ -256,7 +256,7 @@ export function wouldBlock(fd: number): boolean {
   return calls().poll(pollfd, 1n, 0) === 0
 }
 
-/** Copies a socket's first unread bytes, and leaves them unread. Null if it has none yet, 0 if none will come. */
+/** Copies a socket's next bytes, and leaves them unread. Null if it has none yet, 0 if none will come. */
 export function peek(fd: number, into: Uint8Array): number | null {
   const n = Number(calls().recv(fd, into, BigInt(into.length), MSG_PEEK | MSG_DONTWAIT))
   return n >= 0 ? n : libc().errno() === EWOULDBLOCK ? null : 0

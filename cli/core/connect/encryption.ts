@@ -12,16 +12,18 @@ import { loginsFor } from './log-in.ts'
 import type { Target } from './target.ts'
 
 export async function connectTo(address: Address, target: Target): Promise<Stream> {
-  const { connect, encrypts } = ports()
+  const world = ports()
   const { tls, isEncrypted } = target
   const given = loginsFor(address, target)
-  if (tls !== null || 'path' in address || given.length === 0) return connect(address, target)
-  const isAble = isEncrypted || (!isLoopbackHost(address.host) && (await encrypts?.(address, target)))
-  if (!isAble) return connect(address, target)
+  if (tls !== null || 'path' in address || given.length === 0) return world.connect(address, target)
+  const isAble = isEncrypted || (!isLoopbackHost(address.host) && (await world.encrypts?.(address, target)))
+  if (!isAble) return world.connect(address, target)
   let refusal: Mistake | undefined
   // A handshake offers one key.
   for (const { user, password } of new Map(given.map(each => [JSON.stringify(each), each])).values()) {
-    const socket = await attempt(connect(address, { ...target, key: [fromUtf8(user), fromUtf8(password)] }))
+    const socket = await attempt(
+      world.connect(address, { ...target, key: [fromUtf8(user), fromUtf8(password)] }),
+    )
     if (!(socket instanceof Mistake)) return socket
     if (!(socket instanceof Refused)) throw socket
     refusal = socket

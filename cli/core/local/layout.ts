@@ -196,7 +196,7 @@ function serverConfig(port: number, mode: string, isCache: boolean, more: readon
   return `${lines.join('\n')}\n`
 }
 
-/** Until there is a password, all may read; the link that `holdfast up` prints passes the token to the page. */
+/** Without a password all may read. The link that `holdfast up` prints passes the token to the page. */
 function controlConfig(port: number, token: string): string {
   const lines = [
     `control-bind ${host}`,

@@ -37,7 +37,7 @@ const MESSAGE_MAX = 4096
 /** A sender that stays unproven for this long is named in the log, ms. */
 const UNPROVEN_MS = 10_000
 
-/** A client's PUBLISH to us. anonymous: it has shown no password. ofStranger: and it is on another machine. */
+/** A client's PUBLISH to us. anonymous: it has shown no password. ofStranger: and it is remote. */
 export function hearOnPort(step: Step, text: string, anonymous: boolean, ofStranger: boolean): void {
   if (text.startsWith(IS_BUSY)) return noteBusy(step, text.slice(IS_BUSY.length))
   if (text.startsWith(WITHDRAWN)) return noteWithdrawal(step, text.slice(WITHDRAWN.length))

@@ -28,10 +28,6 @@ export function linkContext(): SecureContext {
     .createSecureContext({ minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256', ca: [] }))
 }
 
-export function hashOfLogin([, password]: LinkLogin): string {
-  return createHash('sha256').update(password, 'latin1').digest('hex')
-}
-
 function derive(hash: string, purpose: 'key' | 'tag'): Buffer {
   return createHmac('sha256', hash).update(`holdfast link ${purpose} 1`).digest()
 }
@@ -42,9 +38,9 @@ function tagOf(hash: string): string {
 }
 
 /** The options of the side that dials. */
-export function keyedBy(login: LinkLogin): ConnectionOptions {
-  const hash = hashOfLogin(login)
-  const identity = `${tagOf(hash)} ${/^[!-~]*$/.test(login[0]) ? login[0].slice(0, USER_MAX) : ''}`
+export function keyedBy([user, password]: LinkLogin): ConnectionOptions {
+  const hash = createHash('sha256').update(password, 'latin1').digest('hex')
+  const identity = `${tagOf(hash)} ${/^[!-~]*$/.test(user) ? user.slice(0, USER_MAX) : ''}`
   return {
     secureContext: linkContext(),
     pskCallback: () => ({ psk: derive(hash, 'key'), identity }),

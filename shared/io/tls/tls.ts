@@ -39,7 +39,7 @@ interface Loaded {
 }
 
 /** What `encrypt-links` derives its keys from. */
-export interface LinkSecrets {
+interface LinkSecrets {
   /** That of this process at the servers. */
   login(): LinkLogin
   /** Missing in a process that accepts no links. */
