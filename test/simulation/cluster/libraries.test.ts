@@ -149,7 +149,11 @@ test('a confined user owns its library on every shard, and no other', () => {
   expect(asShop(b, `FUNCTION LOAD REPLACE ${code('two')}`)).toBe('$3\r\nlib')
   expect(asShop(c, `FUNCTION LOAD REPLACE ${code('forged', 'billing', 'g')}`)).toMatch(/^-NOPERM/)
   expect(asShop(c, 'REPLCONF LIBRARIES-MERGE []')).toMatch(/^-NOPERM/)
-  expect([results(), results('g')]).toEqual([['two'], ['right']])
+  for (const each of [a, b, c]) {
+    expect(asShop(each, 'FCALL_RO f 0')).toBe('$3\r\ntwo')
+    expect(shards.ask(each, 'FCALL_RO f 0')).toMatch(/^-NOPERM/)
+  }
+  expect(results('g')).toEqual(['right'])
 })
 
 test('a confined user gets no part of a slot for the whole, and changes no index through a replica', () => {
