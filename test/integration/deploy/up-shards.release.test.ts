@@ -94,7 +94,7 @@ test('the commands that it offers move the data of an appliance with sentinels',
   await (await up('my data', old, env))()
   const ports = ['--port', await freePorts(3), '--bus-port', await freePorts(3), '--proxy-port', newUrl]
   const offer = await holdfast('up', '--data', 'my data', '--shards', 1, ...ports, QUICK)
-  expect(offer).toMatchObject({ code: 1, err: expect.stringContaining('export its password') })
+  expect(offer).toMatchObject({ code: 1, err: expect.stringContaining('export HOLDFAST_PASSWORD') })
   const commands = [...offer.err.matchAll(/^ {5}(\S.*)$/gm)].map(([, line]) => line!)
   expect(commands).toHaveLength(4)
   const paste = (line: string) => {

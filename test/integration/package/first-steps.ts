@@ -27,6 +27,8 @@ async function type(line: string): Promise<string> {
   return spawnSync('script', args, { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 2, 2] }).stdout
 }
 
+// A reader has not chosen to do without a password.
+delete process.env.HOLDFAST_PASSWORD
 execSync('PATH=$PATH:/usr/sbin ip link set lo up')
 const [install, up, ...steps] = stepsOf('docs/getting-started.md')
 const down = steps.pop()!

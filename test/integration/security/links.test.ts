@@ -4,10 +4,11 @@ import { readFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { createServer as createTlsServer } from 'node:tls'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { encrypts } from '../../../cli/core/io/socket.ts'
 import { Conversation } from '../../../shared/io/net/conversation.ts'
 import { keyedBy } from '../../../shared/io/tls/link-key.ts'
+import { freePort } from '../../support/free-port.ts'
 import { type ServerProcess, startHoldfast, startProxy, startSentinel } from '../../support/servers.ts'
 import { ask, launch } from '../cli/tool.ts'
 
@@ -18,8 +19,6 @@ const NODE = [...LINKS, '--requirepass', PASSWORD, '--masteruser', 'holdfast-nod
 const SHARING = ['--shared-config', 'yes', '--repl-diskless-sync-delay', '0']
 
 let primary: ServerProcess
-/** Leads to the primary, and keeps all that passes. */
-let tap: Server
 let seen = ''
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port
@@ -35,44 +34,80 @@ function pingBy(port: number, user: string, password: string): Promise<string> {
     .then(String, String)
 }
 
+/** Returns a port that leads to that one, and adds all that passes to `seen`. */
+async function tapOf(port: number): Promise<string> {
+  const tap = createServer(near => {
+    const far = connect(port, '127.0.0.1')
+    for (const end of [near, far])
+      end.on('data', bytes => (seen += bytes.toString('latin1'))).on('error', () => {})
+    near.pipe(far).pipe(near)
+  })
+  onTestFinished(() => void tap.close())
+  return String(portOf(await listening(tap)))
+}
+
+function expectHidden(...texts: string[]): void {
+  expect(seen).not.toBe('')
+  for (const text of [PASSWORD, SECRET, VALUE, 'AUTH', ...texts]) expect(seen).not.toContain(text)
+  seen = ''
+}
+
 beforeAll(async () => {
   primary = await startHoldfast({ args: [...NODE, ...SHARING, '--io-threads', '2'] })
-  tap = await listening(
-    createServer(near => {
-      const far = connect(primary.port, '127.0.0.1')
-      for (const end of [near, far])
-        end.on('data', bytes => (seen += bytes.toString('latin1'))).on('error', () => {})
-      near.pipe(far).pipe(near)
-    }),
-  )
 })
-afterAll(() => void tap.close())
 
 test('replicas, sentinels, proxies and tools show neither secrets nor values, and clients stay plain', async () => {
+  const tap = await tapOf(primary.port)
   await ask(primary, AUTH, `SET before ${VALUE}`)
   const config = [
     'encrypt-links yes',
-    `sentinel monitor shop 127.0.0.1 ${portOf(tap)} 1`,
+    `sentinel monitor shop 127.0.0.1 ${tap} 1`,
     'sentinel auth-user shop holdfast-node',
     `sentinel auth-pass shop ${SECRET}`,
   ]
   const sentinel = await startSentinel({ config: config.join('\n') })
   const env = { HOLDFAST_USER: 'holdfast-node', HOLDFAST_PASSWORD: SECRET }
   const proxy = await startProxy([sentinel.port], { args: LINKS, env })
-  const following = ['--replicaof', '127.0.0.1', `${portOf(tap)}`]
+  const following = ['--replicaof', '127.0.0.1', tap]
   const replica = await startHoldfast({ args: [...NODE, ...SHARING, ...following] })
 
   await ask(proxy, AUTH, `SET after ${VALUE}`)
   await expect.poll(() => ask(replica, AUTH, 'MGET before after').catch(String)).toEqual([VALUE, VALUE])
   const get = (password: string) =>
-    launch(['cli', '-p', portOf(tap), 'get', 'after'], {
+    launch(['cli', '-p', tap, 'get', 'after'], {
       env: { HOLDFAST_PASSWORD: password, HOLDFAST_ENCRYPT_LINKS: 'yes' },
     }).ended
   expect(await get(PASSWORD)).toMatchObject({ code: 0, out: `${VALUE}\n` })
   expect(await get('wrong')).toMatchObject({ code: 1, err: expect.stringContaining('refused the password') })
 
-  expect(seen).not.toBe('')
-  for (const text of [PASSWORD, SECRET, VALUE, 'wrong', 'AUTH', 'PING']) expect(seen).not.toContain(text)
+  expectHidden('wrong', 'PING')
+})
+
+test('nor do the bus, MIGRATE and the move of a slot', async () => {
+  const [port, bus, ownBus] = [await freePort(), await freePort(), await freePort()]
+  const [tap, busTap] = [await tapOf(port), await tapOf(bus)]
+  const common = [...NODE, ...SHARING, '--cluster-enabled', 'yes', '--cluster-port']
+  const announced = ['--cluster-announce-port', tap, '--cluster-announce-bus-port', busTap]
+  const source = await startHoldfast({ args: [...common, `${ownBus}`] })
+  const target = await startHoldfast({ port, args: [...common, `${bus}`, ...announced] })
+  const [from, to] = [await ask(source, AUTH, 'CLUSTER MYID'), await ask(target, AUTH, 'CLUSTER MYID')]
+  await ask(source, AUTH, 'CLUSTER ADDSLOTSRANGE 0 16383', `CLUSTER MEET 127.0.0.1 ${tap} ${busTap}`)
+  for (const node of [source, target])
+    await expect.poll(() => ask(node, AUTH, 'CLUSTER INFO')).toMatch(/state:ok.*known_nodes:2/s)
+
+  // The key a is in slot 15495, and b in 3300.
+  await ask(source, AUTH, `SET a ${VALUE}`, `SET b ${VALUE}`)
+  await ask(source, AUTH, `CLUSTER MIGRATESLOTS SLOTSRANGE 3300 3300 NODE ${to}`)
+  await expect.poll(() => ask(target, AUTH, 'GET b').catch(String)).toBe(VALUE)
+  await ask(target, AUTH, `CLUSTER SETSLOT 15495 IMPORTING ${from}`)
+  await ask(
+    source,
+    AUTH,
+    `CLUSTER SETSLOT 15495 MIGRATING ${to}`,
+    `MIGRATE 127.0.0.1 ${tap} a 0 60000 ${AUTH}`,
+  )
+  expect(await ask(target, AUTH, 'ASKING', 'GET a')).toBe(VALUE)
+  expectHidden(String(from))
 })
 
 test('each valid password is a key, so both are during a rotation', async () => {
