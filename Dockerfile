@@ -33,8 +33,8 @@ LABEL org.opencontainers.image.title="Holdfast" \
       org.opencontainers.image.description="A Redis-compatible, sentinel-managed high-availability data server" \
       org.opencontainers.image.licenses="BSD-3-Clause"
 ENV NODE_ENV=production
-# A server without a configuration file has no replica, so it syncs each write before it confirms it.
-ENV HOLDFAST_SERVER_OPTIONS="--appendonly yes --appendfsync always"
+# A server without a configuration file has no replica. It syncs each write, and keeps a history to undo mistakes.
+ENV HOLDFAST_SERVER_OPTIONS="--appendonly yes --appendfsync always --backup-to local"
 WORKDIR /app
 # The bundles need nothing beside them: no npm package, no source.
 COPY --from=build /build/dist ./

@@ -475,7 +475,7 @@ events:
   webhookSecret: ""
 
 backup:
-  # -- Where the servers keep continuous backups: `s3://bucket/prefix`, or a directory of `server.extraVolumeMounts` that all of them share. Each release needs its own. Empty: no backups.
+  # -- Where the servers keep continuous backups: `s3://bucket/prefix`, or a directory of `server.extraVolumeMounts` that all of them share. Each release needs its own. Empty: each server keeps a day of history on its volume.
   to: ""
   s3:
     # -- The URL of the store. Empty: Amazon's.
