@@ -132,7 +132,8 @@ export function topicsSet({ dataDirectory }: Layout): string[] {
 }
 
 /**
- * Only a new appliance gets `shared-config` and a `maxmemory` by itself, and a history if it keeps its data in files.
+ * Only a new appliance gets `shared-config` and a `maxmemory` by itself, and a history if it keeps its data
+ * in files.
  * @param fresh the nodes whose files have just been written
  */
 export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: readonly Line[]): void {

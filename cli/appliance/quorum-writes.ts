@@ -33,7 +33,7 @@ export function explainHalt(settings: Settings, words: Words): string {
     '',
     `  ${commandFor(words, 'up', settings)} ${setting(words, 'acceptLoss')}`,
     '',
-    `With ${setting(words, 'quorumWrites', 'durable')} writes wait for the disk, and outlast a power failure.`,
+    `With ${setting(words, 'quorumWrites', 'durable')} writes wait for the disk, and outlast a power cut.`,
   ].join('\n')
 }
 

@@ -121,7 +121,9 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   if [ ! -e "$etc/$file" ] || [ "$mode" = --replace ]; then
     [ ! -e "$etc/$file" ] || systemctl stop "$unit"
     (umask 077 && cp "$file" next)
-    case $file in redis*) grep -aqE '^(maxmemory|include) ' next || echo "maxmemory \${maxmemory}mb" >>next ;; esac
+    case $file in
+      redis*) grep -aqE '^(maxmemory|include) ' next || echo "maxmemory \${maxmemory}mb" >>next ;;
+    esac
     own -m 0600 next "$etc/$file"
     rm next
   elif [ ! -e "$file.set" ] || cmp -s "$file.set" "$etc/$file.set"; then

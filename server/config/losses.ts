@@ -3,7 +3,6 @@
  * and a server with a `deployment-id` judges each CONFIG SET. A bare server takes them all, as Redis does.
  */
 import { size } from '../../shared/health/words.ts'
-import { capacityFor } from '../memory/granule.ts'
 import { AUTO, backupLocation } from './directives/backup.ts'
 import type { Setup } from './setup.ts'
 
@@ -36,7 +35,6 @@ const MIB = 2 ** 20
 
 export const LOSSES: readonly Hazard<Data>[] = [
   [/^maxmemory(-policy)?$/, overLimit],
-  [/^maxmemory$/, beyondCapacity],
   [/^repl-backlog-size$/, largeBacklog],
   [
     /^ts-retention-policy$/,
@@ -110,17 +108,6 @@ function overLimit({ name, before, after, contents }: Change): string | false {
   return (
     bytes > limit &&
     `${effect}, and a server ${Number.isFinite(bytes) ? `uses ${size(bytes)}` : 'may use more'}`
-  )
-}
-
-/** `overLimit` covers any other limit that the data exceeds. */
-function beyondCapacity({ before, after, contents }: Change): string | false {
-  const room = capacityFor(0)
-  return (
-    after.number('maxmemory') === 0 &&
-    before.number('maxmemory') > room &&
-    contents().bytes > room &&
-    `keep the servers from starting, because without a limit they have room for ${size(room)}`
   )
 }
 

@@ -37,7 +37,7 @@ interface Server {
 type Source = 'primary' | 'file'
 
 const OUTVOTED =
-  'MASTERDOWN The data of this replica differs from that of the majority; "holdfast verify --repair" replaces it.'
+  'MASTERDOWN The data of this replica differs from the majority; "holdfast verify --repair" replaces it.'
 const NAME_MAX = 64
 /** An argument that an error repeats is recognised by this many bytes. */
 const ECHO_BYTES = 16

@@ -32,7 +32,7 @@ export const CONFLICT = 'CONFLICT'
 export interface KeyCopies {
   /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
   wasWritten(db: number, key: Uint8Array): boolean
-  /** At the source: a client has written or deleted it here since the slot was opened, and it has not moved. */
+  /** At the source: a client has written or deleted it since the slot was opened, and it has not moved. */
   isWrittenHere(db: number, key: Uint8Array): boolean
   /** Those of such keys that do not exist. Their copies at the target have yet to be deleted. */
   tombstones(slot: number): Uint8Array[]

@@ -182,7 +182,12 @@ export function parseOptions(args: string[]): Options {
     ],
     libraries: words(given.libraries, libraries).map(word => oneOf('LIBRARIES', word, libraries)),
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
-    rounds: integer('ROUNDS', given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : '5'), 0, 1000),
+    rounds: integer(
+      'ROUNDS',
+      given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : '5'),
+      0,
+      1000,
+    ),
     kills: integer('KILLS', given.kills || '9', 0, 1000),
     minutes: integer('MINUTES', given.minutes || '60', 1, 2880),
     faultSeconds: integer('FAULT_SECONDS', given['fault-seconds'] || '60', 0, 3600),

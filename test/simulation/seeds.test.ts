@@ -9,7 +9,7 @@ import { report } from './scenarios/shrink.ts'
 const LAST_SEEDS = { async: 200, quorum: 100, proxy: 40, damage: 60, members: 60 }
 /** So many plans have even the rarest kind often. Only those run that have one which has not applied yet. */
 const PLANS = 2000
-/** These combine other modes, so `make test` leaves them to the long suite. */
+/** These combine other modes, and take longest, so CI leaves their seeds to the release suite. */
 const COMBINED = ['busy', 'cluster-damage', 'cluster-quorum']
 
 describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
@@ -27,7 +27,7 @@ describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   }
 
   // Runs with documents take longer, and have their own test.
-  test('seed 1', COMBINED.includes(mode) ? { tags: 'long' } : {}, () => run(1, { documents: undefined }))
+  test('seed 1', COMBINED.includes(mode) ? { tags: 'release' } : {}, () => run(1, { documents: undefined }))
 
   test('seed 2 replays exactly after seed 3', {
     tags: mode === 'quorum' ? 'long' : 'release',

@@ -183,7 +183,7 @@ function serverConfig(port: number, mode: string, isCache: boolean, more: readon
     `bind ${host}`,
     `port ${port}`,
     ...storageLines(isCache),
-    '# With durable a write is acknowledged when two servers have synced it; no is asynchronous, as in Redis.',
+    '# With durable a write is confirmed when two servers have synced it; no is asynchronous, as in Redis.',
     `quorum-writes ${mode}`,
     '# Both replicas ask at once when the appliance starts, so there is nobody to wait for.',
     'repl-diskless-sync-delay 0',

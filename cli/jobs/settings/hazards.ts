@@ -13,10 +13,11 @@ import {
 } from '../../../server/config/losses.ts'
 import { misfit } from '../../../server/config/memory-fit.ts'
 import { Setup } from '../../../server/config/setup.ts'
+import { capacityFor } from '../../../server/memory/granule.ts'
 import type { MemoryLimit } from '../../../shared/ports/process.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { CACHE_LINES } from '../../core/local/cache.ts'
-import { count, warn } from '../../core/output/output.ts'
+import { count, size, warn } from '../../core/output/output.ts'
 
 export interface Situation extends Data {
   /** Of the primary with the fewest. */
@@ -48,6 +49,7 @@ const HAZARDS: readonly Hazard<Situation>[] = [
       !['', 'no'].includes(c.after.text(c.name)) &&
       'not make a store of this cache, which still gives up its data after a loss',
   ],
+  [/^maxmemory$/, beyondCapacity],
   [/./, beyondMemory],
   [
     /^maxmemory(-clients)?$/,
@@ -102,6 +104,17 @@ const HAZARDS: readonly Hazard<Situation>[] = [
     c => isSwitchedOn(c) && c.after.text('requirepass') === '' && 'lock out clients without a password',
   ],
 ]
+
+/** `LOSSES` has any other limit that the data exceeds. */
+function beyondCapacity({ before, after, contents }: Change): string | false {
+  const room = capacityFor(0)
+  return (
+    after.number('maxmemory') === 0 &&
+    before.number('maxmemory') > room &&
+    contents().bytes > room &&
+    `keep the servers from starting, because without a limit they have room for ${size(room)}`
+  )
+}
 
 function beyondMemory({ name, before, after, memoryLimit }: Change): string | false {
   return (memoryLimit && misfit(name, before.text(name), after.text(name), memoryLimit)) ?? false

@@ -136,7 +136,7 @@ export class Verification {
       if (info?.role === 'primary' && info.runId !== runId) return
     }
     throw new Mistake(
-      `The primary ${address} has not handed over; make a member of the majority the primary, and repeat this.`,
+      `The primary ${address} has not handed over; promote a member of the majority, and repeat this.`,
     )
   }
 

@@ -108,7 +108,7 @@ export const replication = [
     kind: text({ keepEmpty: true }),
     default: '',
     about:
-      'the zone of this server, for [durable writes](guarantees.md#the-modes), for the placement of nodes by ' +
-      '`holdfast cluster`, and for clients that prefer near replicas; `HOLDFAST_ZONE` overrides it',
+      'the zone of this server, for [durable writes](guarantees.md#the-modes), for the placement of nodes ' +
+      'by `holdfast cluster`, and for clients that prefer near replicas; `HOLDFAST_ZONE` overrides it',
   }),
 ]

@@ -154,7 +154,7 @@ export class Checks {
     return readOnly && this.isReplica ? errors.readOnly : null
   }
 
-  /** No import is filling this server, or the command writes nothing, or it only moves keys between shards. */
+  /** No import is filling this server, or the command writes nothing, or only moves keys between shards. */
   importing(client: Client, { name }: CommandEntry, flags: number): string | null {
     if (this.soleWriter.name === null || !writes(flags) || (flags & flagBit.asking) !== 0) return null
     return name === 'migrate' ? null : this.soleWriter.refusal(client)

@@ -15,7 +15,8 @@ import { python } from '../clients/client.ts'
 const WRITERS = 8
 const CONTROL_CUTS = 3
 /** EXT4_IOC_SHUTDOWN, with EXT4_GOING_FLAGS_NOLOGFLUSH. */
-const SHUT_DOWN = "import fcntl,os,struct,sys; fcntl.ioctl(os.open(sys.argv[1],0),0x8004587d,struct.pack('I',2))"
+const SHUT_DOWN =
+  "import fcntl,os,struct,sys; fcntl.ioctl(os.open(sys.argv[1],0),0x8004587d,struct.pack('I',2))"
 
 const [directory, rounds] = process.argv.slice(2)
 const [image, disk, bootId] = ['disk.img', 'disk', 'boot-id'].map(name => join(directory, name))
