@@ -30,7 +30,7 @@ describe.each([
   test('it has quorum writes and proxies, and its tools need no arguments in any pod', async () => {
     await applications.install()
     void followBinding()
-    expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 2 })
+    expect(await release.modes()).toEqual({ quorumWrites: 'durable', proxies: 2 })
     for (const { name } of Map.groupBy(await release.pods(), pod => pod.labels['app.kubernetes.io/component'])
       .values()
       .map(([pod]) => pod!))
@@ -174,7 +174,7 @@ describe.each([
         await release.apply('upgrade')
         await release.untilEvent(/is scaled to 2, because its sync set of 3/)
         await release.untilEvent(/is scaled to 1\./)
-        await release.untilEvent(/receipt needs 3 servers.*or set server.quorumWrites=no/)
+        await release.untilEvent(/durable needs 3 servers.*or set server.quorumWrites=no/)
         await applications.writeMore()
         release.values = values
         await release.apply('upgrade')

@@ -18,7 +18,7 @@ async function expectCounted(key: string, scenario: () => Promise<unknown>): Pro
 
 test('helm test passes right after helm install; only the manager may delete a shard', async () => {
   await applications.install()
-  expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 2 })
+  expect(await release.modes()).toEqual({ quorumWrites: 'durable', proxies: 2 })
   const may = (account: string) =>
     release
       .kubectl(

@@ -5,7 +5,7 @@ import { kill, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 const release = useRelease('defaults', {})
-const WHOLE = { quorumWrites: 'receipt', proxies: 2 }
+const WHOLE = { quorumWrites: 'durable', proxies: 2 }
 const primary = async () => (await release.settled())[0]!
 
 test('it has quorum writes and proxies, and the notes begin with their URL', async () => {

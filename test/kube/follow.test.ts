@@ -87,7 +87,7 @@ test('a failover of the old deployment loses no write, although the deposed prim
 test('the takeover loses no write, and can be typed twice', async () => {
   const command = 'exec holdfast-0 -c server -- holdfast take-over'
   for (const _ of [1, 2]) expect(await release.kubectl(command)).toContain('has taken over')
-  expect(await release.modes()).toEqual({ quorumWrites: 'receipt', proxies: 0 })
+  expect(await release.modes()).toEqual({ quorumWrites: 'durable', proxies: 0 })
   expect((await expectAllWrites('takeover')).errors).toEqual([])
   await release.helm('test')
 })

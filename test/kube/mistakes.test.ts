@@ -8,10 +8,10 @@ const cluster = { 'cluster.enabled': true, 'server.replicas': 2 }
 const tooLarge = { 'server.resources.requests.cpu': '1000' }
 
 describe.each([
-  ['image', image, 'ErrImageNeverPull', {}, { quorumWrites: 'receipt', proxies: 2 }],
+  ['image', image, 'ErrImageNeverPull', {}, { quorumWrites: 'durable', proxies: 2 }],
   ['resources', tooLarge, 'Unschedulable', { 'server.replicas': 2 }, { quorumWrites: 'no', proxies: 2 }],
-  ['secret', { 'auth.usersSecret': 'missing' }, 'ContainerCreating', {}, { quorumWrites: 'receipt' }],
-  ['directive', { 'server.config.loglevel': 'loud' }, '"exitCode": 1', {}, { quorumWrites: 'receipt' }],
+  ['secret', { 'auth.usersSecret': 'missing' }, 'ContainerCreating', {}, { quorumWrites: 'durable' }],
+  ['directive', { 'server.config.loglevel': 'loud' }, '"exitCode": 1', {}, { quorumWrites: 'durable' }],
   ['cluster', { ...cluster, ...image }, 'ErrImageNeverPull', cluster, { proxies: 2 }],
 ])('%s', (name, wrong, sign, right, modes) => {
   const release = useRelease(`wrong-${name}`, wrong)

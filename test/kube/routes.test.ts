@@ -7,7 +7,7 @@ import { chartDirectory } from '../support/kubernetes/manifest.ts'
 import { countDuring } from './counter.ts'
 import { type Release, useRelease } from './release.ts'
 
-const WHOLE = { quorumWrites: 'receipt', proxies: 2 }
+const WHOLE = { quorumWrites: 'durable', proxies: 2 }
 
 async function expectWhole(release: Release): Promise<void> {
   await release.readBinding()

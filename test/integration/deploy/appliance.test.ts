@@ -144,7 +144,7 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
     await redis.set('greeting', 'hello')
     expect(await redis.wait(2, 5000)).toBe(2)
     expect(await redis.config('GET', 'appendonly')).toEqual(['appendonly', 'yes'])
-    expect(await redis.info('quorum')).toMatch(/quorum_mode:receipt\s+quorum_state:leader/)
+    expect(await redis.info('quorum')).toMatch(/quorum_mode:durable\s+quorum_state:leader/)
   })
   const stopped = table()[2]?.pid as number
   process.kill(stopped, 'SIGSTOP')
@@ -208,7 +208,7 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
     expect(await redis.info('quorum')).toContain('quorum_mode:no')
   })
   for (const directory of directories)
-    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain('quorum-writes receipt')
+    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain('quorum-writes durable')
   // Ctrl-C would signal the whole foreground group of a terminal; this signals only make.
   running?.kill('SIGTERM')
   await said(/^Stopped\.$/m)

@@ -69,7 +69,7 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
       .map(({ shard }) => shard)
       .join(''),
   ).toBe('111222')
-  expect(output).toContain('Quorum writes (receipt)')
+  expect(output).toContain('Quorum writes (durable)')
   // The key is of the second shard.
   await expect.poll(async () => (await holdfast('cli', 'set', 'a', 'hello')).out, PATIENCE).toBe('OK\n')
   await expect.poll(async () => (await holdfast('cli', 'set', 'b', 'hello')).out, PATIENCE).toBe('OK\n')
@@ -129,7 +129,7 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   await expect.poll(async () => (await holdfast('cli', '-c', 'get', 'a')).out, PATIENCE).toBe('hello\n')
   await expect
     .poll(async () => (await holdfast('status')).out, PATIENCE)
-    .toMatch(/^cluster: healthy\n.* quorum writes receipt: serving/s)
+    .toMatch(/^cluster: healthy\n.* quorum writes durable: serving/s)
   const at = `127.0.0.1:${port}`
   const refusals = await Promise.all([
     mistake('cluster', 'remove-node', at, at),

@@ -34,7 +34,7 @@ function slimCopy(chart: string, name: string): string {
 
 const OLD = slimCopy(join(execFileSync(build, { encoding: 'utf8' }).trim(), 'helm/holdfast'), 'old')
 const NEW = slimCopy(chartDirectory, 'new')
-const BOTH = { 'server.quorumWrites': 'receipt', 'proxy.enabled': true }
+const BOTH = { 'server.quorumWrites': 'durable', 'proxy.enabled': true }
 const NEITHER = { 'server.quorumWrites': 'no', 'proxy.enabled': false }
 
 let api: ApiServer
@@ -91,7 +91,7 @@ describe('a new release', () => {
     tags: 'release',
   }, async () => {
     const notes = await install()
-    expect(modes()).toBe('receipt proxy')
+    expect(modes()).toBe('durable proxy')
     expect(notes).toContain('NOTES:\nURL: redis://holdfast-proxy.default.svc.cluster.local:6379\n')
     expect(notes).not.toContain('WARNING')
     expect(notes).not.toContain(binding(api.objects).password)
@@ -106,18 +106,18 @@ describe('a new release', () => {
     [{ 'server.podDisruptionBudget.maxUnavailable': '50%' }, 'no proxy', 'without 2 of 3'],
     [{ 'server.persistence.enabled': false }, 'no proxy', 'on a volume'],
     [{ 'server.persistence.appendonly': false }, 'no proxy', 'on a volume'],
-    [{ 'cluster.enabled': true }, 'receipt proxy', 'Give those clusterUri'],
-    [{ 'follow.host': 'redis', 'auth.enabled': false }, 'receipt', 'URL: redis://holdfast-primary.'],
-    [{ 'proxy.port': 9379 }, 'receipt', 'the port of clients'],
+    [{ 'cluster.enabled': true }, 'durable proxy', 'Give those clusterUri'],
+    [{ 'follow.host': 'redis', 'auth.enabled': false }, 'durable', 'URL: redis://holdfast-primary.'],
+    [{ 'proxy.port': 9379 }, 'durable', 'the port of clients'],
     [
       { proxy: null, 'services.proxy': null, 'server.resources': null, 'server.maxmemory': 0 },
-      'receipt proxy',
+      'durable proxy',
       'neither a memory limit',
     ],
-    [{ 'server.config.rename-command': ['KEYS ""', 'multi m'] }, 'receipt', 'needs multi'],
-    [{ 'server.config.rename-command': 'KEYS ""', 'tls.enabled': true }, 'receipt proxy', 'URL: rediss:'],
-    [{ extraObjects: [own] }, 'receipt', 'a proxy of their own'],
-    [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'receipt switches them on'],
+    [{ 'server.config.rename-command': ['KEYS ""', 'multi m'] }, 'durable', 'needs multi'],
+    [{ 'server.config.rename-command': 'KEYS ""', 'tls.enabled': true }, 'durable proxy', 'URL: rediss:'],
+    [{ extraObjects: [own] }, 'durable', 'a proxy of their own'],
+    [{ ...NEITHER, 'server.quorumWrites': false }, 'no', 'durable switches them on'],
   ]
 
   test.each(sets)('with %j gets: %s', { tags: 'release' }, async (values, wanted, note) => {
@@ -126,9 +126,9 @@ describe('a new release', () => {
   })
 
   test.each([
-    ['*', 'receipt proxy'],
-    ['holdfast-proxy', 'receipt proxy'],
-    ['holdfast-primary', 'receipt'],
+    ['*', 'durable proxy'],
+    ['holdfast-proxy', 'durable proxy'],
+    ['holdfast-primary', 'durable'],
   ])('with a certificate for %s gets: %s', { tags: 'release' }, async (name, wanted) => {
     const files = new Certificates()
     onTestFinished(() => files.remove())
@@ -145,13 +145,13 @@ describe('a new release', () => {
     api.forbidden = ['PersistentVolumeClaim']
     await install()
     await upgrade()
-    expect(modes()).toBe('receipt proxy')
+    expect(modes()).toBe('durable proxy')
   })
 
   test('leaves the name of the proxies to a Service that has it', async () => {
     api.put({ ...own, metadata: { name: 'holdfast-proxy' } })
     expect(await install()).toContain('another Service has the name')
-    expect(modes()).toBe('receipt')
+    expect(modes()).toBe('durable')
   })
 
   test('is shown by a dry run on the server, to which one on the client points', async () => {
@@ -170,7 +170,7 @@ describe('a new release', () => {
   })
 
   test('is the same by helm template', async () => {
-    expect(modes(await managed(render()))).toBe('receipt proxy')
+    expect(modes(await managed(render()))).toBe('durable proxy')
   })
 })
 
@@ -233,7 +233,7 @@ test('as a dependency that an upgrade adds, it is a new release', async () => {
   await install({}, parent)
   slimCopy(NEW, 'shop/charts/holdfast')
   await apply('upgrade', parent, { 'holdfast.backup.to': 's3://bucket/shop' })
-  expect([modes(), maxmemory()]).toEqual(['receipt proxy', 564])
+  expect([modes(), maxmemory()]).toEqual(['durable proxy', 564])
   expect(stateIn(api.objects)!.sharing).toBe('yes')
 })
 
@@ -292,7 +292,7 @@ function testKeeping(values: Values, wanted: string, chart: string): void {
 
 describe('a release keeps its modes', () => {
   describe('of 0.7.0', () => testKeeping({}, 'receipt proxy', OLD))
-  describe('of this chart', { tags: 'release' }, () => testKeeping({}, 'receipt proxy', NEW))
+  describe('of this chart', { tags: 'release' }, () => testKeeping({}, 'durable proxy', NEW))
   describe('of this chart with neither', { tags: 'release' }, () => testKeeping(NEITHER, 'no', NEW))
 })
 
@@ -321,7 +321,7 @@ test('over kept volumes, the proxy yields to other values, and quorum writes nam
   expect(manager.said).toEqual([expect.stringMatching(/needs 3 servers.*set server.quorumWrites=no/)])
   await helm('uninstall')
   await install({ 'follow.host': 'redis', 'auth.enabled': false })
-  expect(modes()).toBe('receipt')
+  expect(modes()).toBe('durable')
 })
 
 test('a rollback switches TLS on again, with the certificate that clients trust', {
@@ -340,7 +340,7 @@ test('once the volumes are deleted, a release is new again', { tags: 'release' }
   await helm('uninstall')
   manager.volume = null
   await install()
-  expect(modes()).toBe('receipt proxy')
+  expect(modes()).toBe('durable proxy')
 })
 
 test("a release of another name takes over a cluster's volumes and mode", { tags: 'release' }, async () => {

@@ -68,7 +68,7 @@ afterAll(() => release.remove())
 test('manifests without values become a release with a password, quorum writes and a proxy', async () => {
   await expect.poll(() => binding(release.objects).uri).toMatch(/^redis:\/\/default:\w{32}@holdfast-proxy\./)
   await expectService()
-  expect(await ask(SERVERS[0], 'INFO quorum')).toContain('quorum_mode:receipt')
+  expect(await ask(SERVERS[0], 'INFO quorum')).toContain('quorum_mode:durable')
   release.isReady = true
   await expect.poll(pending).toBe('')
 })

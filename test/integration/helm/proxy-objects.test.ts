@@ -106,7 +106,7 @@ test('templates in extraObjects see what auto stands for', () => {
   const names = ['proxy.enabled', 'server.quorumWrites', 'server.resources.requests.memory']
   const data = { seen: names.map(name => `{{.Values.${name}}}`).join() }
   const extraObjects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'mine' }, data }]
-  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'true,receipt,1013Mi' })
+  expect(find(render({ extraObjects }), 'ConfigMap', 'mine').data).toEqual({ seen: 'true,durable,1013Mi' })
 })
 
 test('one value sets the format of the logs of servers, sentinels and proxies', () => {

@@ -23,7 +23,7 @@ async function operate(args: string, servers: number): Promise<void> {
     counts: ['1', '2', '3', '4'],
     again: expect.stringContaining('.conf stays as it is'),
     sampled: servers,
-    status: expect.stringMatching(/healthy.*quorum writes receipt: serving/s),
+    status: expect.stringMatching(/healthy.*quorum writes durable: serving/s),
   })
 }
 
