@@ -83,6 +83,9 @@ export function init(given: InitFlags): string[] {
       ? [`The hosts' certificates must be renewed before ${expiry.toISOString().slice(0, 10)}, with --renew.`]
       : []),
     ...describeMemory(plan.cache, now),
+    ...(plan.quorumWrites === 'durable' && plan.zones.size === 0
+      ? ['Each write waits for two disks. If the hosts are in different zones, --zones x,y,z spares that.']
+      : []),
     ...(last.text && wishes.length > 0 && topics.length === 0
       ? [`Running hosts get a --set only through config set or ${output.path(UPDATER)}.`]
       : []),

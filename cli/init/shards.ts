@@ -25,7 +25,7 @@ export function changeOfNodes(output: Output, last: LastRun, plan: Plan): Layout
   const noted = formerRunIn(output)?.nodes
   // The operator may have brought earlier files back.
   const isCurrent = noted?.to.flat().length === nodes.length && except(nodes, noted.to.flat()).length === 0
-  const from = isCurrent ? noted.to : firstLayout(nodes, plan.cache)
+  const from = isCurrent ? noted.to : firstLayout(output, nodes, plan.cache)
   const coming = plan.hosts.filter(host => !last.hosts.includes(host))
   const going = last.hosts.filter(host => !plan.hosts.includes(host))
   if (coming.length !== going.length || from.length !== plan.shards)
@@ -36,8 +36,10 @@ export function changeOfNodes(output: Output, last: LastRun, plan: Plan): Layout
 }
 
 /** As `cluster create` has divided the nodes of a first run, or as a cache has by itself. */
-function firstLayout(nodes: readonly Place[], isCache: boolean): Layout {
-  const planned = nodes.map(node => ({ ...node, zone: '' })).sort((a, b) => a.port - b.port)
+function firstLayout(output: Output, nodes: readonly Place[], isCache: boolean): Layout {
+  const zoneOf = (node: Place): string =>
+    /^availability-zone (.+)$/m.exec(output.read(`${node.host}/${clusterNode(node).configFile}`) ?? '')?.[1] ?? ''
+  const planned = nodes.map(node => ({ ...node, zone: zoneOf(node) })).sort((a, b) => a.port - b.port)
   return isCache ? inShards(planned) : placeNodes(planned, COPIES - 1)
 }
 

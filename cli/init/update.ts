@@ -22,8 +22,10 @@ function namesIn(text = ''): string[] {
   return text.match(/^[a-z][\w-]*/gm) ?? []
 }
 
+/** A running server takes `backup-to`, but it may write to a directory only if its unit names that. */
 function needsStart(kind: Service['kind'], name: string): boolean {
-  return isWishOf(kind, name) && (kind !== 'server' || (name !== 'user' && new Setup().isFixed(name)))
+  const isFixed = name === 'backup-to' || (name !== 'user' && new Setup().isFixed(name))
+  return isWishOf(kind, name) && (kind !== 'server' || isFixed)
 }
 
 /** Beside the file goes a `.set`: a pattern for the directives that `--update` replaces, and their lines. */

@@ -1,7 +1,8 @@
 /* Quorum writes without a member record: new servers wait for one, and a sync set from 0.7.0 goes on. */
 import { describe, expect, test } from 'vitest'
+import { found } from '../../../cli/jobs/members/found.ts'
 import { PROCESS } from '../world/host.ts'
-import { Estate, server } from './estate.ts'
+import { Estate, hosts, server } from './estate.ts'
 
 const COMMAND = '"holdfast members found'
 const V = '$1\r\nv'
@@ -106,4 +107,21 @@ describe('a sync set that was founded without a record', () => {
     expect(code, stderr).toBe(0)
     expect(it.ask(leaders(it)[0], 'GET k')).toBe(V)
   })
+})
+
+test('servers whose files disagree on quorum-writes are not founded', async () => {
+  const it = new Estate('durable')
+  it.startServer(1, 1, 'one', 'no')
+  it.world.run(2000)
+  await expect(it.found()).rejects.toThrow(/has quorum-writes durable, and .* has no; give all servers the same/)
+  expect(it.ask(1, 'SET k v')).toMatch(/^-MASTERDOWN/)
+})
+
+test('a setting that a founder cannot save is reported', async () => {
+  const it = new Estate('no', '')
+  it.world.run(2000)
+  const warnings: string[] = []
+  it.servers.get(2).disk.refusesNames = 'EROFS'
+  await it.operate(op => found(op, { id: 'one', members: hosts(1, 2, 3) }), { warn: line => warnings.push(line) })
+  expect(warnings).toEqual([expect.stringContaining('"CONFIG SET deployment-id one", and may forget')])
 })

@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
+import { maxmemoryCommand, maxmemoryFor } from '../../../cli/core/local/memory-share.ts'
 import { init } from '../../../cli/init/init.ts'
 import { planOf, serversIn } from '../../../cli/init/plan.ts'
 import { replaceSecrets } from '../../../cli/init/rotation.ts'
@@ -60,6 +61,24 @@ test('only a new deployment without certificates gets encrypt-links, and later r
   expect(run({ force: true, set: ['encrypt-links accept'] })).toContain('update.sh')
   run({ force: true })
   expect(values()).toEqual(['accept'])
+})
+
+test('each server gets the zone of its host', () => {
+  expect(run()).toContain('--zones x,y,z')
+  expect(() => run({ zones: ['x,y'] })).toThrow('2 zones for 3 hosts')
+  expect(() => run({ zones: ['x,y,z z'] })).toThrow('letters, digits')
+  expect(run({ zones: ['x,y', 'z'], force: true })).not.toContain('--zones x,y,z')
+  const zones = names('*/redis.conf').map(name => /^availability-zone (.*)/m.exec(read(name))![1])
+  expect(zones).toEqual(['x', 'y', 'z'])
+})
+
+test('install.sh and up derive the same maxmemory from a machine', () => {
+  const machineMib = Number(/\d+/.exec(readFileSync('/proc/meminfo', 'utf8'))![0]) / 1024
+  for (const servers of [1, 3, 9]) {
+    const printed = spawnSync('sh', ['-c', maxmemoryCommand(servers)], { encoding: 'utf8' }).stdout
+    expect(Number(printed)).toBe(maxmemoryFor(machineMib, servers))
+  }
+  expect([maxmemoryFor(8192, 1), maxmemoryFor(8192, 3), maxmemoryFor(512, 3)]).toEqual([5120, 1536, 64])
 })
 
 test("the sentinels take the servers' own login", () => {

@@ -31,6 +31,13 @@ describe('parseCommandLine', () => {
     expect(options(...argv)).toBe(text)
   })
 
+  it("puts an image's options first, unless the configuration is in a file or on stdin", () => {
+    const withUsual = (...argv: string[]) => parseCommandLine(argv, ['--appendonly', 'yes']).options
+    expect(withUsual()).toBe('appendonly "yes" ')
+    expect(withUsual('--appendonly', 'no')).toBe('appendonly "yes" \nappendonly "no" ')
+    expect([withUsual('/a.conf'), withUsual('-')]).toEqual(['', ''])
+  })
+
   it('answers --version and --help only as the first argument', () => {
     expect(run('-v').action).toBe('version')
     expect(run('--version').action).toBe('version')
