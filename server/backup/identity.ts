@@ -64,7 +64,7 @@ export class FolderChoice {
   private line: string | null = null
   private hasSaved = false
 
-  /** Before the server has written any file. */
+  /** At the start, before the server has written any file; or when backups are switched on. */
   constructor(server: Server, files: Files, hostName: string, isCluster: boolean) {
     const { store } = server
     const announced = store.text('cluster-announce-hostname') || store.text('replica-announce-ip')

@@ -96,7 +96,7 @@ test('status and the API show the sync set', async () => {
   await expect
     .poll(async () => (await holdfast('status', target)).out, { ...PATIENCE, interval: 1000 })
     .toMatch(
-      /healthy.*receipt: serving, commit offset \d+, lease \d+ ms, replies wait [\d.]+ ms.*needs 2\): (\S+ (leader|online),?\s){3} +what can fail/s,
+      /healthy.*receipt: serving, commit offset \d+, lease \d+ ms, replies wait [\d.]+ ms.*needs 2\): (\S+ (leader|online),?\s){3} +history on.*what can fail/s,
     )
   const sets = () =>
     fetch(`http://127.0.0.1:${control + 3}/api/v1/sync-sets`, { headers: { authorization: 'Bearer secret' } })

@@ -1,4 +1,5 @@
 /* The rules about applications: they can write, each write is there once, and every server has their logins. */
+import { storeIn } from '../../../shared/health/backups.ts'
 import { demand } from '../../simulation/checkers/violation.ts'
 import type { Member, Scene } from '../scene.ts'
 
@@ -40,7 +41,8 @@ export async function checkSettings(scene: Scene): Promise<void> {
       demand(member.unit.isRunning, 'crash', () => `${member.address} has ended by itself`)
       await checkLogins(scene, member)
       if (member.unit.kind !== 'server') continue
-      const info = await scene.info(member, 'memory', 'persistence', 'quorum')
+      const told = await scene.info(member, 'memory', 'persistence', 'quorum')
+      const info = { ...told, backup_location: storeIn(told.backup_location) }
       const mode = site === scene.active ? [['quorum_mode', scene.quorumWrites]] : []
       for (const [name, value] of [
         ...scene.settings,

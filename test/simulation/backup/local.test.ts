@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { timeText } from '../../../cli/core/flags/times.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
-import { EPOCH_MS } from '../world/host.ts'
+import { EPOCH_MS, PROCESS } from '../world/host.ts'
 import type { Machine } from '../world/machine.ts'
 import { holdfast } from '../world/tool-ports.ts'
 
@@ -135,4 +135,18 @@ test('a store is set on running servers, and the former history stays for a day'
   expect(world.store.names('/snapshots/')).not.toEqual([])
   expect(await run('restore', '--from', 'local', '--at', before, '--replace')).toMatchObject({ code: 0 })
   expect(value()).toBe('yes')
+})
+
+test('a store that comes with a rolling restart begins without a warning of a gap', () => {
+  const { trio, world, servers, ask, status } = local()
+  const [first, ...replicas] = servers
+  for (const server of [...replicas, first]) {
+    if (server === first) trio.elect(replicas[0])
+    server.disk.install(PROCESS.configFile, `${server.configText}\nbackup-to s3://bucket\n`)
+    trio.restart(server)
+    world.run(2000)
+    ask('INCR a')
+    world.run(1500)
+  }
+  expect(servers.map(status)).toMatchObject(Array(3).fill({ location: 's3://bucket', problem: '', gaps: 0 }))
 })
