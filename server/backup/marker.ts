@@ -5,6 +5,7 @@
 import { Args } from '../../shared/resp/args.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import type { Cluster } from '../cluster/cluster.ts'
+import { LOCAL } from '../config/directives/backup.ts'
 import { DEMOTION_MS, mayBeReplaced } from '../engine/admission/quiet-log.ts'
 import type { Server } from '../engine/server.ts'
 import { type Flush, type Mark, type Progress, type Restore, recordOfNote } from '../log/backup-notes.ts'
@@ -229,7 +230,8 @@ export class Marker {
       timeline,
       archiver,
       needsQuorum,
-      progress: this.local.progress,
+      // A replica that has been given a store must not take our own disk's progress for that of the store.
+      progress: this.local.location === LOCAL ? null : this.local.progress,
       folder,
       site: this.parts.quorum.memberState.site && this.server.store.text('deployment-id'),
     }
