@@ -5,6 +5,7 @@
 
 import { join } from 'node:path'
 import { stampSaved } from '../../sentinel/config/saved-state.ts'
+import { NODE_USER } from '../../shared/acl/node-user.ts'
 import { hashOf } from '../../shared/acl/user.ts'
 import { quoteArg, splitArgs } from '../../shared/config/split-args.ts'
 import { isDiskFull } from '../../shared/disk/attempt.ts'
@@ -14,7 +15,7 @@ import type { Peer } from '../../shared/io/net/conversation.ts'
 import { readRecord } from '../../shared/replication/deployment.ts'
 import { samePeer } from './find-primary.ts'
 import { log } from './log.ts'
-import type { OwnPod, Pod } from './pod.ts'
+import { nodeSecretOf, type OwnPod, type Pod } from './pod.ts'
 import { writeWithTwin } from './volume.ts'
 
 export function statePath(pod: OwnPod): string {
@@ -76,9 +77,14 @@ function withPresentSentinels(pod: Pod, line: string): string {
  */
 export function forgetFormerPasswords(pod: Pod): void {
   if (pod.password === '' || (pod.passwords ?? []).length > 1) return
-  const own = `#${hashOf(Buffer.from(pod.password))}`
+  forgetBefore(pod, 'default', pod.password)
+  if (pod.nodeSeed) forgetBefore(pod, NODE_USER, nodeSecretOf(pod))
+}
+
+function forgetBefore(pod: Pod, user: string, password: string): void {
+  const own = `#${hashOf(Buffer.from(password))}`
   const lines = readState(pod)
-  const at = lines.findIndex(line => line.startsWith('user default '))
+  const at = lines.findIndex(line => line.startsWith(`user ${user} `))
   const words = lines[at]?.split(' ') ?? []
   const hashes = words.filter(word => /^#[0-9a-f]{64}$/.test(word))
   if (hashes.length === 0 || hashes[0] === own) return

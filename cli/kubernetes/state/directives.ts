@@ -74,7 +74,11 @@ export function serverDirectives(state: State, { open = [], memory }: OwnValues)
 }
 
 export function sentinelDirectives(state: State, primaryName: string): Directives {
-  return { [`sentinel auth-user ${primaryName}`]: usesNodeUser(state) ? NODE_USER : undefined }
+  return {
+    [`sentinel auth-user ${primaryName}`]: usesNodeUser(state) ? NODE_USER : undefined,
+    // The keys of links follow from the nodes' secret, so during a rotation a sentinel must know both.
+    ...(usesNodeUser(state) && state.nodeSeed && { [`user ${NODE_USER}`]: 'on ~* &* +@all' }),
+  }
 }
 
 export function pairsOf(directives: Directives): [name: string, value: string][] {

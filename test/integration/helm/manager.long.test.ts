@@ -104,17 +104,22 @@ test('a state of a later release stops the manager, and stays', async () => {
 test('a new password in the Secret is rotated in, although a server and the manager are killed', async () => {
   const { password: old } = binding(release.objects)
   const [, oldOfNodes] = (await ask(SERVERS[0], 'CONFIG GET masterauth')).split(',')
+  const takesOldOfNodes = () =>
+    Promise.all(
+      [...SERVERS, SENTINEL].map(async pod => (await ask(pod, `AUTH holdfast-node ${oldOfNodes}`)) === 'OK'),
+    )
   release.patch(find(release.objects, 'Secret', 'holdfast-auth'), { data: { password: btoa('second') } })
   await expect.poll(() => stateIn(release.objects)!.rotation).not.toBeNull()
   for (const pod of [SERVERS[2], MANAGER]) await release.replace(pod)
   await expect.poll(() => binding(release.objects).password).toBe('second')
   await expectService()
   expect(await pings(old)).toEqual(PONGS)
+  expect(await takesOldOfNodes()).toEqual([true, true, true, true])
 
   apply({ 'auth.oldPasswordSeconds': 0 })
   await expect.poll(() => stateIn(release.objects)!.rotation).toBeNull()
   await expect.poll(() => pings(old)).toEqual(ALL.map(() => expect.stringContaining('WRONGPASS')))
-  for (const pod of SERVERS) expect(await ask(pod, `AUTH holdfast-node ${oldOfNodes}`)).toContain('WRONGPASS')
+  expect(await takesOldOfNodes()).toEqual([false, false, false, false])
   await expectService()
 })
 
