@@ -38,7 +38,9 @@ export function changeOfNodes(output: Output, last: LastRun, plan: Plan): Layout
 /** As `cluster create` has divided the nodes of a first run, or as a cache has by itself. */
 function firstLayout(output: Output, nodes: readonly Place[], isCache: boolean): Layout {
   const zoneOf = (node: Place): string =>
-    /^availability-zone (.+)$/m.exec(output.read(`${node.host}/${clusterNode(node).configFile}`) ?? '')?.[1] ?? ''
+    /^availability-zone (.+)$/m.exec(
+      output.read(`${node.host}/${clusterNode(node).configFile}`) ?? '',
+    )?.[1] ?? ''
   const planned = nodes.map(node => ({ ...node, zone: zoneOf(node) })).sort((a, b) => a.port - b.port)
   return isCache ? inShards(planned) : placeNodes(planned, COPIES - 1)
 }

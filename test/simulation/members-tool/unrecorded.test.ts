@@ -113,7 +113,9 @@ test('servers whose files disagree on quorum-writes are not founded', async () =
   const it = new Estate('durable')
   it.startServer(1, 1, 'one', 'no')
   it.world.run(2000)
-  await expect(it.found()).rejects.toThrow(/has quorum-writes durable, and .* has no; give all servers the same/)
+  await expect(it.found()).rejects.toThrow(
+    /has quorum-writes durable, and .* has no; give all servers the same/,
+  )
   expect(it.ask(1, 'SET k v')).toMatch(/^-MASTERDOWN/)
 })
 
@@ -122,6 +124,8 @@ test('a setting that a founder cannot save is reported', async () => {
   it.world.run(2000)
   const warnings: string[] = []
   it.servers.get(2).disk.refusesNames = 'EROFS'
-  await it.operate(op => found(op, { id: 'one', members: hosts(1, 2, 3) }), { warn: line => warnings.push(line) })
+  await it.operate(op => found(op, { id: 'one', members: hosts(1, 2, 3) }), {
+    warn: line => warnings.push(line),
+  })
   expect(warnings).toEqual([expect.stringContaining('"CONFIG SET deployment-id one", and may forget')])
 })
