@@ -29,9 +29,8 @@ describe.each([...FAMILIES])('the %s runs keep all rules', (mode, family) => {
   // Runs with documents take longer, and have their own test.
   test('seed 1', COMBINED.includes(mode) ? { tags: 'release' } : {}, () => run(1, { documents: undefined }))
 
-  test('seed 2 replays exactly after seed 3', {
-    tags: mode === 'quorum' ? 'long' : 'release',
-  }, async () => {
+  const suite = mode === 'quorum' ? { tags: 'long' } : { tags: 'release' }
+  test('seed 2 replays exactly after seed 3', suite, async () => {
     const changes = { documents: mode === 'quorum' ? 'slow' : undefined }
     const first = await run(2, changes)
     expect((await run(3, changes)).trace).not.toEqual(first.trace)
