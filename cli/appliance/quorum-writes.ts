@@ -19,7 +19,7 @@ export function noteModeChosen(dataDirectory: string): void {
   const path = join(dataDirectory, CHOSEN)
   if (existsSync(path)) return
   mkdirSync(dirname(path), { recursive: true, mode: PRIVATE })
-  writeFileSync(path, '')
+  writeFileSync(path, '', { mode: 0o600 })
 }
 
 export function explainHalt(settings: Settings, words: Words): string {
