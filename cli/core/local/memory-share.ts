@@ -16,6 +16,6 @@ export function maxmemoryFor(machineMib: number, servers: number): number {
 
 /** The same as a command of the shell, for the machine that runs it. */
 export function maxmemoryCommand(servers: number): string {
-  const steps = `int(($2 / 1024 - ${RESERVE_MIB * (servers + 1)}) * 2 / ${3 * servers * STEP_MIB})`
-  return `awk '/^MemTotal:/ { n = ${steps}; print (n < 1 ? 1 : n) * ${STEP_MIB} }' /proc/meminfo`
+  const steps = `(kib - ${1024 * RESERVE_MIB * (servers + 1)}) * 2 / ${1024 * 3 * servers * STEP_MIB}`
+  return `read -r _ kib _ </proc/meminfo; n=$((${steps})); echo $(((n < 1 ? 1 : n) * ${STEP_MIB}))`
 }

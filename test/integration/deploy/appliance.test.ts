@@ -165,7 +165,8 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
 
   for (const name of ['shared-config.state', 'shared-config.state.twin', 'redis.conf'])
     writeFileSync(join(data, 'server-1', name), Buffer.alloc(500))
-  up()
+  // Only in this mode can the loss of power below take writes.
+  up('QUORUM_WRITES=receipt')
   await said(/^Ctrl-C here/m)
   for (const server of [port, port + 1, port + 2])
     expect(await withClient(server, redis => redis.get('greeting'))).toBe('hello')
@@ -208,7 +209,7 @@ test('the appliance starts, heals itself, stops, and goes on where it stopped', 
     expect(await redis.info('quorum')).toContain('quorum_mode:no')
   })
   for (const directory of directories)
-    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain('quorum-writes durable')
+    expect(readFileSync(join(directory, 'redis.conf'), 'utf8')).not.toContain('quorum-writes receipt')
   // Ctrl-C would signal the whole foreground group of a terminal; this signals only make.
   running?.kill('SIGTERM')
   await said(/^Stopped\.$/m)

@@ -108,7 +108,7 @@ describe.skipIf(!hasOracles)('the verdict', () => {
   test('a target that loses compared keys is not equal', async () => {
     await ask(redis, 'MSET a 1 b 2')
     const way = await afterComparisons(redis, () => ask(ours, 'FLUSHALL'))
-    expect(await holdfast('import', at(way), at(ours), '--method', 'dump')).toMatchObject({
+    expect(await holdfast('import', at(way), at(ours), '--method', 'dump', '--merge')).toMatchObject({
       code: 2,
       out: expect.stringContaining('lacks at least 2 keys'),
       err: expect.stringContaining('Comparing again'),
