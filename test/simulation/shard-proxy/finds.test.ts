@@ -6,7 +6,7 @@ keepFinds([
     'a subscriber of a shard channel stays when its primary follows a successor that has no slots yet',
     'some slots have no working owner',
     {
-      seed: 7172,
+      seed: 7176,
       setup: { shards: 3, servers: 9, nodeTimeoutMs: 500, directives: ['repl-backlog-size 1'] },
       shardMode: 'receipt',
       faults: [
