@@ -36,7 +36,7 @@ test('the next drain is told to wait, and resume waits, also when it is repeated
     await reload(scene, late, 6000)
     const { stderr } = await operator.type(operator.at(scene.active, 'quorum-writes', 'fsync', '--wait', '2'))
     expect(stderr).toContain('is loading data')
-    await operator.run(operator.at(scene.active, 'quorum-writes', 'receipt'))
+    await operator.run(operator.at(scene.active, 'quorum-writes', 'durable'))
   }))
 
 test('a cluster does not take it for dead, and remove it with its data', () =>

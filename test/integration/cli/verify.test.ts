@@ -6,18 +6,15 @@ import { ask, at, holdfast, startDeployment } from './tool.ts'
 const KEY = 'holdfast status"\x1b[2J\xff\r\n'
 const QUOTED = String.raw`"holdfast\x20status\"\x1b[2J\xff\r\n" in database 3`
 
-test('names a key as text, repairs a primary through the proxy, and never counts Redis as equal', async () => {
+test('names a key as text, has a primary hand over, repairs it, and never counts Redis as equal', async () => {
   const { servers, sentinels } = await startDeployment('holdfast', 2, 1)
   const [primary] = servers
   const target = at(sentinels[0])
   const unlogged = 'redis.set_repl(redis.REPL_NONE) redis.call("SET", KEYS[1], "wrong")'
   await ask(primary, 'SELECT 3', ['SET', KEY, 'right'], ['EVAL', unlogged, 1, KEY])
   const named = { code: 2, out: expect.stringContaining(QUOTED) }
-  await ask(sentinels[0], 'ACL SETUSER default -sentinel')
-  const found = await holdfast('verify', at(primary), '--repair')
-  await ask(sentinels[0], 'ACL SETUSER default +sentinel')
-  expect(found).toMatchObject(named)
-  expect(found.out).toContain('name the sentinels')
+  expect(await holdfast('verify', at(primary))).toMatchObject(named)
+  await vi.waitFor(async () => expect(await ask(primary, 'INFO')).toContain('link_status:up'), 60_000)
   expect(await Promise.all(['status', 'doctor'].map(tool => holdfast(tool, target)))).toMatchObject([
     named,
     named,
