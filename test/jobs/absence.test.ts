@@ -14,11 +14,11 @@ test('a host that has missed the return of quorum writes does not end them as th
         const { stderr } = await operator.type(operator.at(site, 'quorum-writes', 'no'))
         server.unit.config += `${/Put "(.*?)" into/.exec(stderr)[1]}\n`
         await run('members', 'remove', server.address)
-        await run('quorum-writes', 'receipt')
+        await run('quorum-writes', 'durable')
         await bringBack(scene, host)
         await run('members', 'add', host.name)
         await run('failover', '--to', server.address)
         await scene.bed.sleep(2000)
-        expect(await scene.info(server, 'quorum')).toMatchObject({ quorum_mode: 'receipt' })
+        expect(await scene.info(server, 'quorum')).toMatchObject({ quorum_mode: 'durable' })
       }),
   }))

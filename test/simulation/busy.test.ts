@@ -317,8 +317,8 @@ test.each(['no', 'receipt'] as const)(
     const { primary, servers, world } = stage
     for (const host of stage.hosts.slice(servers.length)) {
       const operator = new VirtualClient(world, host, SENTINEL_PORT)
-      operator.send('SENTINEL CONFIG SET sentinel-pass other')
       operator.send('ACL SETUSER default >other')
+      operator.send('SENTINEL CONFIG SET sentinel-pass other')
     }
     world.run(500)
     const start = world.trace.length

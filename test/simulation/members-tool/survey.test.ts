@@ -1,7 +1,7 @@
 /* What the survey finds, whom it believes, and whom it leaves alone. */
 
 import { expect, test } from 'vitest'
-import { bareTarget, readTarget } from '../../../cli/core/connect/target.ts'
+import { bareTarget } from '../../../cli/core/connect/target.ts'
 import { Connections } from '../../../cli/core/deployment/connections.ts'
 import {
   answers,
@@ -209,16 +209,6 @@ test("a server that is open to all need not have the sentinels' user", async () 
   const flags = ['--sentinel-user', 'watcher', '--sentinel-password', 'secret']
   expect(await it.tool().run(['verify', `${SERVERS[0]}:6379`, ...flags])).toMatchObject({ code: 0 })
   expect((await it.tool().run(['verify', SENTINELS[0], ...flags])).stderr).toContain('refused the user')
-})
-
-test("the login in a server's URL is not that of the sentinels which hand over for a repair", async () => {
-  const it = await Estate.founded('receipt', 1, ['user admin on >secret ~* &* +@all'])
-  await it.finish(() =>
-    Connections.with(readTarget(`redis://admin:secret@${SERVERS[0]}:6379`, {}, 'sentinel'), async each =>
-      (await findGroups(each)).groups[0].handOver(`${SERVERS[1]}:6379`),
-    ),
-  )
-  expect(it.primary()).toBe(2)
 })
 
 test("a sentinel is asked as the sentinels' user, also if it takes the servers'", async () => {

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { Declined } from '../../../cli/core/connect/questioner.ts'
 import { Session } from '../../../cli/core/connect/session.ts'
+import { bareTarget } from '../../../cli/core/connect/target.ts'
 import { sleep } from '../../../cli/core/io/ports.ts'
 import { titleOf, writesOf } from '../../../cli/jobs/site/lost-file.ts'
 import { Replay } from '../../../cli/jobs/site/lost-replay.ts'
@@ -40,7 +41,7 @@ function forked({ shared = [], lost, later = [], meanwhile = _ => {} }) {
   /** `meddle` runs before each transaction, with a connection of its own. */
   const replay = async (options = {}, meddle = async _ => {}) => {
     const { host } = it.primary()
-    const open = () => Session.connect({ host, port: 6379 }, { timeoutMs: 5000 })
+    const open = () => Session.connect({ host, port: 6379 }, bareTarget([]))
     const said = []
     const print = line => said.push(line)
     const work = async () => {
