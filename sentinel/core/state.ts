@@ -223,6 +223,7 @@ function createMaster(
     recordAppliedAt: 0,
     recordOfferedAt: 0,
     isUnlisted: false,
+    saidUnlisted: false,
     strangers: new Map(),
     proxies: new Map(),
     replacedProxies: new Map(),

@@ -278,6 +278,8 @@ export interface Master {
   recordOfferedAt: number
   /** The record lists sentinels, and not us: we watch and answer, but neither greet nor command. */
   isUnlisted: boolean
+  /** What the last event has said about that. */
+  saidUnlisted: boolean
   /** By run ID, and by address; the one last heard is last. */
   strangers: Map<string, Stranger>
   proxies: Map<string, KnownProxy>

@@ -99,6 +99,7 @@ function setDeploymentId(step: Step, master: Master, id: string): boolean | Answ
   const [own] = master.replicas.values()
   if (master.primary.isRemote && own !== undefined) switchMaster(step, master, own.host, own.port)
   master.isUnlisted = false
+  master.saidUnlisted = false
   master.strangers.clear()
   master.proxies.clear()
   for (const inst of allInstances(master)) {

@@ -10,7 +10,7 @@ import { closeLinks } from '../monitoring/links.ts'
 import { listedReplicas } from '../monitoring/listed-replicas.ts'
 import { addressKey, createInstance, findReplica, hasCurrentInfo, listed, serversOf } from '../state.ts'
 import type { Instance, Master } from '../types.ts'
-import { belongs, entryFor, isOwnPlace, omitsUs, samePlace } from './standing.ts'
+import { belongs, entryFor, isOwnPlace, omitsUs, ownHosts, samePlace } from './standing.ts'
 
 const AGAIN_MS = 250
 const ASK_AGAIN_MS = 1000
@@ -23,9 +23,12 @@ export function applyRecord(step: Step, master: Master): void {
   if (master.record === null) return
   master.recordAppliedAt = step.now
   const isUnlisted = omitsUs(step.state, master, master.record)
-  if (isUnlisted !== master.isUnlisted)
-    step.event('warning', isUnlisted ? '+unlisted' : '-unlisted', master, master.primary)
   master.isUnlisted = isUnlisted
+  // A member with a new ID finds itself in the record only once it knows its address.
+  if (isUnlisted !== master.saidUnlisted && ownHosts(step.state, master).length > 0) {
+    master.saidUnlisted = isUnlisted
+    step.event('warning', isUnlisted ? '+unlisted' : '-unlisted', master, master.primary)
+  }
   seatSentinels(step, master)
   seatServers(step, master)
 }

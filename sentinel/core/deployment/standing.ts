@@ -30,11 +30,14 @@ export function entryFor(
   return members.find(each => id && each.id === id) ?? members.find(each => samePlace(state, each, place))
 }
 
+/** Without `announce-ip`, none is known before the first link is up. */
+export function ownHosts({ announceIp }: SentinelState, master: Master): string[] {
+  return announceIp ? [announceIp] : [...allInstances(master)].flatMap(each => each.localAddress || [])
+}
+
 export function isOwnPlace(state: SentinelState, master: Master, place: Place): boolean {
-  const hosts = state.announceIp
-    ? [state.announceIp]
-    : [...allInstances(master)].map(each => each.localAddress)
-  return hosts.some(host => samePlace(state, { host, port: state.announcePort || state.port }, place))
+  const port = state.announcePort || state.port
+  return ownHosts(state, master).some(host => samePlace(state, { host, port }, place))
 }
 
 /** Whether the record lists sentinels, and not us. */
