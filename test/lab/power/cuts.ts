@@ -37,7 +37,11 @@ async function boot(flags: string[]) {
     if (url === undefined) continue
     setImmediate(() => machine.stdout.resume())
     return {
-      connect: () => new Redis(url, { retryStrategy: null }).on('error', () => {}),
+      connect: () =>
+        new Redis(url, { retryStrategy: null, password: process.env.HOLDFAST_PASSWORD }).on(
+          'error',
+          () => {},
+        ),
       async cut(): Promise<void> {
         execFileSync(python, ['-c', SHUT_DOWN, disk])
         machine.kill('SIGKILL')
@@ -75,6 +79,8 @@ async function series(flags: string[], cuts: number): Promise<number> {
   return lost
 }
 
+// `up` prints the password only when it is new.
+process.env.HOLDFAST_PASSWORD = randomUUID()
 execFileSync('ip', ['link', 'set', 'lo', 'up'])
 mkdirSync(disk)
 const lost = await series([], Number(rounds))
