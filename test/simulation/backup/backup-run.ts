@@ -107,8 +107,10 @@ async function judge(
   const { servers, lists, operations, hasLoss } = ending
   const { world } = servers[0]
   const endMs = world.time.now
-  const isArchived = ({ node, skewMs }) =>
-    (node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + skewMs + endMs
+  // A member whose clock is wrong goes by the time of its sync set.
+  const leadOf = ({ node, skewMs }) => skewMs + node.engine.ctx.correctionUs / 1000
+  const isArchived = server =>
+    (server.node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + leadOf(server) + endMs
   world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
   const primaries = servers.filter(({ node }) => !node.replication.isReplica())
   const { folder } = primaries[0].node.backups.status()
@@ -117,7 +119,7 @@ async function judge(
   const latest = await restored(world, LATEST, { folder, heads }).catch(error =>
     demand(false, 'backup', () => `the latest moment: ${error.stack}`),
   )
-  const clocks = primaries.map(each => each.skewMs)
+  const clocks = primaries.map(leadOf)
   if (Math.max(...clocks) - Math.min(...clocks) > CLOCKS_APART_MS) return count(tally, 'clocks apart')
   for (const [key, final] of ending.strings ?? [])
     demand(
