@@ -175,7 +175,9 @@ test('with quorum writes: the sync set, and what to do without a majority', asyn
   await untilShown('.sync-set', 'Quorum writes: receipt 2 of 2 must have a write')
   await expect.poll(() => shown('.sync-set dl')).toMatch(/commit offset\s+\d.*lease\s+\d+ ms/s)
   await shoot('quorum')
-  await servers[1]!.kill9()
+  // On a busy machine the set may have elected the other server meanwhile.
+  const primary = await shown('.primary h3')
+  await servers.find(server => addressOf(server) !== primary)!.kill9()
   await untilShown('h1', 'The sync set has no leader')
   await untilShown('.primary', 'takes no writes')
 })
