@@ -47,6 +47,9 @@ async function boot(flags: string[]) {
         machine.kill('SIGKILL')
         await ended
         execFileSync('umount', ['--lazy', disk])
+        // Until the last process has ended, a mount would get the dead file system again.
+        for (let tries = 0; tries < 300 && execFileSync('losetup', ['-j', image]).length > 0; tries++)
+          await sleep(100)
       },
     }
   }
