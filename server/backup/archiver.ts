@@ -13,9 +13,11 @@ import type { Progress } from '../log/backup-notes.ts'
 import type { Replication } from '../replication/replication.ts'
 import { runTask, type Task } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
+import { backfill } from './backfill.ts'
 import { blankMessages, publishingNames } from './blank-messages.ts'
+import { type Cut, SEGMENT_BYTES } from './cut.ts'
 import type { Fact } from './facts.ts'
-import { type HeldMark, SEGMENT_BYTES } from './held-log.ts'
+import type { HeldMark } from './held-log.ts'
 import { Lane } from './lane.ts'
 import {
   contentOf,
@@ -70,6 +72,8 @@ export interface ArchiverParts extends Owner {
   readonly file: SnapshotFile
   /** Set if the store is on this server's own disk. */
   readonly disk: OwnDisk | null
+  /** The offset at which backups were switched on. The log before it lacks their notes. */
+  readonly onSince: number
 }
 
 export class Archiver {
@@ -210,7 +214,10 @@ export class Archiver {
     if (this.snapshot === null) this.advance()
     yield* lane.until(() => this.snapshot !== null || !this.isBridge)
     yield* persistently(() => this.registration.update())
-    if (this.snapshot === null) yield* persistently(() => this.folder.record(beginning))
+    if (this.snapshot === null) {
+      yield* persistently(() => this.folder.record(beginning))
+      yield* persistently(() => this.joinFormerHistory())
+    }
     for (let dueAt = 0; ;) {
       this.advance()
       yield* lane.until(() => {
@@ -242,17 +249,32 @@ export class Archiver {
     return { timeMs, kind: held.hasAllEvents ? 'gap' : 'start', value: `${this.server.keyspace.keys()}` }
   }
 
+  /** See `backfill.ts`. With two sites, the log before our first mark may be that of the other one. */
+  private *joinFormerHistory(): Task {
+    const lane = this.lanes.log
+    if (!this.registration.hasHistory || this.parts.siteRole() !== undefined) return
+    yield* lane.until(() => this.safeUntil >= this.uploaded)
+    const last = yield* this.folder.lastSegment()
+    if (last !== undefined && last.end >= this.parts.onSince)
+      for (const cut of yield* backfill(this.server, lane, last, this.uploaded)) yield* this.put(cut)
+  }
+
   /** Uploads the next segment, which ends at `limit` or before. Returns its end. */
   private *putSegment(limit: number): Task<number> {
-    const { shard, lanes } = this
     yield* this.registration.update()
     const isFirst = this.segments === 0 && this.snapshot === null
-    const { segment, content, events } = yield* this.parts.held.cut(lanes.log, this.uploaded, limit, isFirst)
-    assert(segment.start < segment.end && segment.end <= limit, 'the store only advances, to safe marks')
-    blankMessages(content.subarray(segment.start - segment.end), publishingNames(this.server.store))
+    const cut = yield* this.parts.held.cut(this.lanes.log, this.uploaded, limit, isFirst)
+    const { start, end } = cut.segment
+    assert(start < end && end <= limit, 'the store only advances, to safe marks')
+    yield* this.put(cut)
+    return end
+  }
+
+  private *put({ segment, content, log, events }: Cut): Task {
+    const { shard, lanes } = this
+    blankMessages(log, publishingNames(this.server.store))
     yield* lanes.log.ask('put', `${shard}/${segmentName(segment)}`, content)
     for (const name of events) yield* lanes.log.ask('put', `${shard}/${name}`, Buffer.alloc(0))
-    return segment.end
   }
 
   // Snapshots -----------------------------------------------------------------------------------------------

@@ -102,6 +102,7 @@ export class Backups implements LocalBackups {
       ...parts,
       store,
       disk: null,
+      onSince: 0,
       peers: () => peersIn(cluster, this.shard),
       siteRole: () => parts.quorum.memberState.site && (this.isResting ? 'left' : 'active'),
       folderChoice: new FolderChoice(server, files, ports.process.hostName, cluster !== null),
@@ -142,8 +143,10 @@ export class Backups implements LocalBackups {
     if (location !== this.location) this.leaveShard()
     this.hasMissedMarks ||= to === ''
     this.troubles.problem = ''
+    const onSince = this.location === '' ? replicationLog.end : this.parts.onSince
+    const [store, disk] = isOwn ? [this.ownStore, this.disk] : [open(), null]
     this.location = location
-    this.parts = { ...this.parts, store: isOwn ? this.ownStore : open(), disk: isOwn ? this.disk : null }
+    this.parts = { ...this.parts, store, disk, onSince }
   }
 
   private get isLocal(): boolean {

@@ -7,38 +7,18 @@ import { assert } from '../../shared/bytes/assert.ts'
 import type { Flush, Mark, Restore } from '../log/backup-notes.ts'
 import type { CommandLog } from '../log/command-log.ts'
 import type { Task } from '../scheduler/task.ts'
+import { type Cut, cutSegment, type LogEvent, type SegmentMark } from './cut.ts'
 import type { Lane } from './lane.ts'
-import { flushName, hourOf, restoreName, type Segment, type SegmentIndex } from './layout.ts'
 import type { Spool } from './spool.ts'
 
-/** A segment ends at the first mark after this many bytes. They are copied in one step. */
-export const SEGMENT_BYTES: number = 16 * 2 ** 20
-/**
- * At most so many flushes are listed. Each costs a request to the store, and some applications flush
- * constantly.
- */
-const FLUSHES_PER_SECOND = 8
 /** What a note counts for against `backup-buffer-size`. */
 const NOTE_BYTES = 1024
 /** When the log is given up, so many of its last events are kept. */
 const EVENTS_KEPT = 64
 
-export interface HeldMark extends Mark {
-  /** The offset just after the mark. */
-  readonly offset: number
+export interface HeldMark extends Mark, SegmentMark {
   /** The mark's time by our own clock: `timeMs`, or earlier if our clock is behind or was set back since. */
   localMs: number
-}
-
-export interface Cut {
-  readonly segment: Segment
-  readonly content: Uint8Array
-  /** The names of the objects for its flushes and restores. */
-  readonly events: readonly string[]
-}
-
-function isListed({ timeMs }: Flush, index: number, all: readonly Flush[]): boolean {
-  return index === all.length - 1 || timeMs - (all[index - FLUSHES_PER_SECOND]?.timeMs ?? 0) >= 1000
 }
 
 export class HeldLog {
@@ -50,8 +30,7 @@ export class HeldLog {
   hasAllEvents = false
   readonly spool: Spool
   private readonly marks: HeldMark[] = []
-  /** An event has no timeline until the next mark gives it one. */
-  private events: ((Flush | Restore) & { timeline: string })[] = []
+  private events: LogEvent[] = []
   /** The log's `inertBytes` at the last mark. */
   private inertAtMark = 0
   private readonly log: CommandLog
@@ -143,29 +122,9 @@ export class HeldLog {
    * @throws StoreError
    */
   *cut(lane: Lane, start: number, limit: number, isFirst: boolean): Task<Cut> {
-    const { marks } = this
-    const from = marks.findIndex(mark => mark.offset > start)
-    const { timeline, timeMs: firstMs } = marks[from]!
-    const belongs = (mark: HeldMark | undefined): boolean =>
-      mark?.timeline === timeline && mark.offset <= limit && hourOf(mark.timeMs) === hourOf(firstMs)
-    let to = from
-    while (belongs(marks[to + 1]) && marks[to]!.offset - start < SEGMENT_BYTES) to++
-    const { offset: end, timeMs: lastMs } = marks[to]!
-    const index: SegmentIndex = marks.slice(from, to + 1).map(mark => [mark.timeMs, mark.offset])
-    const parent = marks[from - 1]!.timeline
-    const head = `${JSON.stringify(index)}\n`
-    const content = Buffer.allocUnsafeSlow(head.length + end - start)
-    const events = this.events.filter(({ offset }) => (isFirst || offset >= start) && offset < end)
-    const flushes = events.filter(event => event.kind === 'flush').filter(isListed)
-    yield* this.spool.read(lane, start, content.subarray(content.write(head)))
-    return {
-      segment: { firstMs, lastMs, timeline, start, end, parent, isFirst },
-      content,
-      events: [
-        ...flushes.map(flushName),
-        ...events.filter(event => event.kind === 'restore').map(restoreName),
-      ],
-    }
+    const cut = cutSegment(this.marks, this.events, start, limit, isFirst)
+    yield* this.spool.read(lane, start, cut.log)
+    return cut
   }
 
   /** Nothing before the mark at that offset is needed any more. */

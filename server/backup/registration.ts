@@ -66,6 +66,11 @@ export class Registration {
     return this.owner.siteRole() === 'left' && valuesOf(this.known ?? [], 'site').at(-1) !== 'left'
   }
 
+  /** Whether, by the last update, another archiver has begun a history in the folder. */
+  get hasHistory(): boolean {
+    return this.known?.some(({ kind }) => kind === 'start' || kind === 'gap') === true
+  }
+
   /** Makes the next update read the facts again, because the store may have been emptied. */
   forget(): void {
     this.known = null

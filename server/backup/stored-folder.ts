@@ -2,7 +2,7 @@
 import type { Task } from '../scheduler/task.ts'
 import { type Fact, factName, factsIn, type Interval } from './facts.ts'
 import type { Lane } from './lane.ts'
-import { HOUR_MS, type StoredSnapshot, snapshotsIn, timeIn } from './layout.ts'
+import { HOUR_MS, type Segment, type StoredSnapshot, segmentsIn, snapshotsIn, timeIn } from './layout.ts'
 import type { Span } from './spans.ts'
 import type { Listed } from './store.ts'
 
@@ -28,6 +28,11 @@ export class StoredFolder {
 
   *snapshots(): Task<StoredSnapshot[]> {
     return snapshotsIn(yield* this.list('snapshots'))
+  }
+
+  *lastSegment(): Task<Segment | undefined> {
+    const hours = (yield* this.list('log')).map(({ name }) => timeIn(name)).filter(Number.isFinite)
+    return hours.length === 0 ? undefined : segmentsIn(yield* this.list(`log/${Math.max(...hours)}`)).at(-1)
   }
 
   *facts(): Task<Fact[]> {

@@ -8,7 +8,7 @@ import type { MomentFlags, StoreFlags } from './flags.ts'
 import { keysOf, lastAccident, momentBefore, type ShardFlush } from './flushes.ts'
 import { lastMoments } from './last-data.ts'
 import { flushText, type Moment, momentAt } from './moment.ts'
-import type { Point, ShardHistory } from './shard-history.ts'
+import type { ShardHistory } from './shard-history.ts'
 import { type Archiving, prefer, type Source } from './source.ts'
 
 const AHEAD_MAX_MS = 60_000
@@ -94,17 +94,8 @@ export async function* choices(
   for await (const moment of moments) {
     if (moment.askedMs === LATEST) endMs = moment.points[0]!.timeMs
     if (askedMs === LATEST) expectPast(endMs)
-    else for (const point of moment.points) warnOfBreak(point)
     yield { moment, pin: { untilMs: endMs, isUndo: false }, mayBeOld }
   }
-}
-
-function warnOfBreak({ history, timeMs, isCurrent, resumedMs }: Point): void {
-  if (!isCurrent || resumedMs === undefined) return
-  warn(
-    `The history${history.ofShard} breaks off at ${timeText(timeMs)}, so the last writes before that ` +
-      `stop may be missing. It resumes after ${timeText(resumedMs)}; "holdfast backups" lists the times.`,
-  )
 }
 
 function expectPast(timeMs: number): void {

@@ -33,8 +33,6 @@ export interface Point {
   readonly timeMs: number
   /** Whether it stands for the time that was asked for; if not, that lies in a gap or after the end. */
   readonly isCurrent: boolean
-  /** Set if the history breaks off here and resumes at this time. Its last writes may not be archived. */
-  readonly resumedMs?: number
   /** Why it cannot be restored. That matters only if the shard is needed. */
   readonly damage: Mistake | null
 }
@@ -250,16 +248,18 @@ export class ShardHistory {
   /** Judges whether the end of a segment stands for a later time. */
   private extended(point: Point, timeMs: number): Point {
     const later = this.timelines.after(point.segment)
-    if (later.some(({ start }) => start <= point.offset)) return point
+    const restarts = this.facts.filter(fact => /^(start|gap)$/.test(fact.kind) && fact.timeMs > point.timeMs)
+    const isNear = timeMs - point.timeMs <= QUIET_MS
+    const following = later.find(({ start }) => start <= point.offset)
+    // No mark tells the times of the writes that a server took while its backups were off.
+    if (following !== undefined)
+      return { ...point, isCurrent: isNear || !restarts.some(fact => fact.timeMs === following.firstMs) }
     if (this.isInHole(timeMs)) return { ...point, isCurrent: false }
     const [next] = later.sort((a, b) => a.start - b.start)
     if (next !== undefined && !next.isFirst) return { ...point, damage: this.missingBefore(next) }
-    const restarts = this.facts.filter(fact => /^(start|gap)$/.test(fact.kind) && fact.timeMs > point.timeMs)
-    const resumedMs = Math.min(...restarts.map(fact => fact.timeMs))
     const mayBeElsewhere = this.isOfSite && !this.timelines.preferred.includes(point.segment.timeline)
-    const isQuiet = next === undefined && timeMs - point.timeMs <= QUIET_MS
-    const isCurrent = isQuiet && timeMs < resumedMs && !mayBeElsewhere
-    return { ...point, isCurrent, ...(restarts.length > 0 && { resumedMs }) }
+    // Where the history breaks off and begins anew, its last writes may not have been archived.
+    return { ...point, isCurrent: next === undefined && isNear && restarts.length === 0 && !mayBeElsewhere }
   }
 
   private isInHole(timeMs: number): boolean {

@@ -1,14 +1,12 @@
 /* Who archives, and what can be restored, in scenarios with three servers. */
 import { expect, test } from 'vitest'
 import { LATEST } from '../../../cli/core/flags/times.ts'
-import { choices } from '../../../cli/jobs/backups/choice.ts'
 import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
 import { stringAt } from '../checkers/data.ts'
 import { Trio } from '../quorum/trio.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { SentinelMachine } from '../world/sentinel-machine.ts'
-import { ToolProcess } from '../world/tool-ports.ts'
 import { restored } from './restored.ts'
 
 const SMALL_BUFFER = 'backup-buffer-size 1mb'
@@ -222,22 +220,29 @@ test.each([
   },
 )
 
-test('a restore of a moment shortly after the history broke off warns that writes may be missing', async () => {
-  const { world, servers, count } = archiving('quorum-writes receipt\nappendonly yes')
-  count(servers[0], 2000)
-  for (const server of servers) server.losePower()
-  world.run(3000)
-  const inOutage = new Date(EPOCH_MS + world.time.now - 1000).toISOString()
+test('after a crash of all servers, the store gets the last writes from an append only file', async () => {
+  const { trio, world, servers, count, counted, periods } = archiving()
+  const times = count(servers[0], 1500)
+  trio.demand(servers[0], 'FLUSHALL')
+  for (const server of servers) server.kill()
   for (const server of servers) server.boot()
-  world.run(15_000)
-  const tool = new ToolProcess(world)
-  const warnings = async (at: string) => {
-    const source = { histories: await ShardHistory.allIn(world.store.forTools), lag: null }
-    await tool.finish(() => choices(source, { at }).next())
-    return tool.stderr
-  }
-  expect(await warnings(new Date(EPOCH_MS + world.time.now - 1000).toISOString())).toBe('')
-  expect(await warnings(inOutage)).toMatch(/^The history breaks off at .* may be missing/)
+  trio.watch()
+  trio.leader()
+  world.run(3000)
+  expect(await periods()).toHaveLength(1)
+  expect(await counted(LATEST, { beforeFlush: true })).toBe(times.size)
+})
+
+test('a moment shortly after the history broke off is refused, since writes may be missing', async () => {
+  const { trio, world, servers, count, counted } = archiving('quorum-writes no\nappendonly no', 1)
+  count(servers[0], 2000)
+  trio.ask(servers[0], 'SAVE')
+  servers[0].kill()
+  world.run(3000)
+  const inOutage = world.time.now - 1000
+  servers[0].boot()
+  world.run(5000)
+  await expect(counted(inOutage)).rejects.toThrow(/is outside the history; the last moment before it is/)
 })
 
 test('an archiver that hears late of its own progress leaves no gap', async () => {

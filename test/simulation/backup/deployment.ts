@@ -38,6 +38,7 @@ export function deployment(config = SMALL, count = 1) {
       [...backupFindings(info(server), server.node.server.keyspace.state.now)].map(({ code }) => code),
     precious: async (atMs = LATEST, more = {}) =>
       stringAt(await restored(world, atMs, { folder: folder(), ...more }), 'precious'),
+    lastMarkMs: async () => (await restored(world, LATEST, { folder: folder() })).fromMs,
     bytes: () => [...world.store.objects.values()].reduce((sum, { length }) => sum + length, 0),
     history: async () => (await ShardHistory.allIn(world.store.forTools))[0],
     /** Another deployment on the same store; with `state`, as a copy of the directory. */

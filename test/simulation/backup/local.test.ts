@@ -71,6 +71,18 @@ test('a failover needs no snapshot, and a restart of all leaves the moments befo
   expect(value()).toBe('second')
 })
 
+test.each([1, 3])('the history has the last writes before a crash of all %i servers', async count => {
+  const { trio, world, servers, ask, value, run } = local('quorum-writes receipt', count)
+  for (const line of ['SET precious last', 'FLUSHALL', 'DEL a']) ask(line)
+  for (const server of servers) server.kill()
+  for (const server of servers) server.boot()
+  trio.watch()
+  trio.leader()
+  world.run(3000)
+  expect(await run('restore', '--before-flush')).toMatchObject({ code: 0 })
+  expect([value(), ask('EXISTS a')]).toEqual(['last', ':0'])
+})
+
 test('a flush of all shards is undone although a replica has restarted since', async () => {
   const scene = new Scene(2, ['backup-to local'], 4)
   const { world, a, b } = scene

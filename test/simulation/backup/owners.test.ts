@@ -48,9 +48,9 @@ test.each(['was empty', 'was not flushed'])(
 )
 
 test('all shards keep the moment before one of them started empty', async () => {
-  const { world, servers, churn, precious } = cluster('appendonly no', 'backup-max-size 320kb')
+  const { world, servers, churn, folder, precious } = cluster('appendonly no', 'backup-max-size 320kb')
   churn(8)
-  const beforeMs = world.time.now
+  const beforeMs = (await restored(world, LATEST, { folder: folder() })).fromMs
   servers[0].kill()
   world.run(1000)
   servers[0].boot()
@@ -274,7 +274,8 @@ test('a cluster goes on in the folders of 0.3.0, and keeps their undo point', as
     expect((await Owners.of(store.forTools)).histories).toHaveLength(1)
   }
   churn(30)
-  expect(await precious(LATEST, UNDO)).toBe('yes')
+  // The history of the other shard breaks off before the flush.
+  expect(await precious(LATEST, { ...UNDO, isPartial: true })).toBe('yes')
 })
 
 /** Stopped after a flush. A rolling upgrade leaves `main` in `backup.state`. */

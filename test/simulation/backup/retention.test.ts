@@ -57,8 +57,8 @@ test('constant flushes stay within the bound, and the greatest and the last are 
 
 test('the state before a start without data is kept from that start on, however long the stop was', async () => {
   const config = `appendonly no\nsave ""\n${SMALL}\nbackup-retention 60s\nbackup-snapshot-interval 2s`
-  const { world, primary, churn, precious } = deployment(config)
-  const stopMs = world.time.now
+  const { world, primary, churn, lastMarkMs, precious } = deployment(config)
+  const stopMs = await lastMarkMs()
   primary.kill()
   world.run(600_000)
   primary.boot()
@@ -104,9 +104,9 @@ test('an earlier history shares the limit, and keeps its undo point and its last
 })
 
 test('wipe after wipe stays within the bound, and keeps the largest history', async () => {
-  const { trio, world, primary, store, churn, precious } = deployment('backup-max-size 16kb')
+  const { trio, world, primary, store, churn, lastMarkMs, precious } = deployment('backup-max-size 16kb')
   churn(2)
-  const stopMs = world.time.now
+  const stopMs = await lastMarkMs()
   for (let n = 0; n < 40; n++) {
     primary.kill()
     trio.wipe(primary)
