@@ -255,7 +255,7 @@ export class Archiver {
     if (!this.registration.hasHistory || this.parts.siteRole() !== undefined) return
     yield* lane.until(() => this.safeUntil >= this.uploaded)
     const last = yield* this.folder.lastSegment()
-    if (last !== undefined && last.end >= this.parts.onSince)
+    if (last !== undefined && last.end > this.parts.onSince)
       for (const cut of yield* backfill(this.server, lane, last, this.uploaded)) yield* this.put(cut)
   }
 

@@ -127,6 +127,8 @@ export class Backups implements LocalBackups {
       this.hasMissedMarks = true
     })
     replication.onRole.push(() => this.marker.endTenure())
+    // The first requests to a new primary come before its next tick.
+    server.authority.onChange.push(() => this.reviewMisses())
     timers.every(MARK_MS, () => turns.outsideScript(this.tick))
   }
 
@@ -147,6 +149,10 @@ export class Backups implements LocalBackups {
     const [store, disk] = isOwn ? [this.ownStore, this.disk] : [open(), null]
     this.location = location
     this.parts = { ...this.parts, store, disk, onSince }
+  }
+
+  private reviewMisses(): void {
+    this.misses.review(this.location !== '' && !this.parts.replication.isReplica())
   }
 
   private get isLocal(): boolean {
@@ -283,7 +289,7 @@ export class Backups implements LocalBackups {
     const isOwnInUse = this.isLocal && this.archiver !== null
     if (this.isLocal || this.disk.mayHaveHistory)
       this.disk.tick(!isOwnInUse ? 'none' : this.parts.file.isInUse ? 'snapshot' : 'log')
-    this.misses.review(this.location !== '' && !isReplica)
+    this.reviewMisses()
     if (this.location === '') return
     this.followClock()
     this.parts.folderChoice.renew()

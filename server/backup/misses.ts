@@ -33,7 +33,7 @@ const EXPIRES = /^(p?)expire(at)?$/
 const CREATES = /^(set|restore|restore-finish|renamenx)$/
 const TIME_OPTION = /^([EP])X(AT)?$/i
 const CONDITION = /^(NX|XX|IF.*)$/i
-/** A watch ends after this time if its undo has been interrupted. Its names are on the heap. */
+/** A watch ends this long after the last write of its undo. Its names are on the heap. */
 const WATCH_MS = 3_600_000
 const WATCHED_MAX = 1_000_000
 
@@ -66,11 +66,22 @@ export class Misses {
     this.engine.afterWrite = isWanted ? this.afterWrite : null
   }
 
-  /** Begins a watch unless one runs. Until its end, that client brings back no key that others delete. */
-  watch(restorer: Client): void {
+  /**
+   * Begins a watch, and returns false; or returns true if one runs, and has missed nothing. Until its end,
+   * that client brings back no key that others delete.
+   */
+  watch(restorer: Client): boolean {
+    const isWhole = this.watchUntilMs > 0 && !this.isFull
+    if (!isWhole) this.deleted.clear()
     this.restorers.add(restorer)
     this.watchUntilMs = this.engine.server.keyspace.state.now + WATCH_MS
     this.engine.afterWrite = this.afterWrite
+    return isWhole
+  }
+
+  /** From then on any key may have been deleted. */
+  private get isFull(): boolean {
+    return this.deleted.size >= WATCHED_MAX
   }
 
   endWatch(): void {
@@ -143,15 +154,17 @@ export class Misses {
 
   private remember(keys: readonly string[]): void {
     const { index } = this.engine.ctx.db
-    for (const key of keys) if (this.deleted.size < WATCHED_MAX) this.deleted.add(`${index} ${key}`)
+    for (const key of keys) if (!this.isFull) this.deleted.add(`${index} ${key}`)
   }
 
   private takeBack(entry: CommandEntry, args: Args): void {
     const { ctx, propagation } = this.engine
     const { db } = ctx
+    this.watchUntilMs = ctx.now + WATCH_MS
     if (ctx.dirty === 0 || this.deleted.size === 0 || !CREATES.test(entry.name)) return
     for (const at of this.written(entry, args)) {
-      if (!this.deleted.has(`${db.index} ${args.text(at)}`) || db.writeToRemove(args, at) === 0) continue
+      const isDeleted = this.isFull || this.deleted.has(`${db.index} ${args.text(at)}`)
+      if (!isDeleted || db.writeToRemove(args, at) === 0) continue
       db.remove()
       ctx.changed(args, at, 'g', 'del')
       db.changes?.settle()

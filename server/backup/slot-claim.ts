@@ -37,8 +37,13 @@ export function claimant(metadata: Metadata): string | undefined {
 
 /** The state of each slot, indexed by its number. */
 export function readClaim(metadata: Metadata): SlotState[] {
+  return parseClaim(metadata.entries('backup-slots')[0]?.[1] ?? '')
+}
+
+/** The same for the value of the entry. */
+export function parseClaim(value: string): SlotState[] {
   const states = new Array<SlotState>(SLOT_COUNT).fill('foreign')
-  const texts = metadata.entries('backup-slots')[0]?.[1].split(';') ?? []
+  const texts = value.split(';')
   for (const [i, state] of STATED.entries())
     for (const slot of parseRanges(texts[i] ?? '') ?? []) states[slot] = state
   return states

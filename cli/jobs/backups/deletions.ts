@@ -6,8 +6,10 @@
  * A *miss* is a command that found nothing to remove, because the flush had taken its key. One that removes
  * less than the whole key is run on the old value.
  */
+import { parseClaim } from '../../../server/backup/slot-claim.ts'
 import { StoreError } from '../../../server/backup/store.ts'
 import type { Engine } from '../../../server/engine/engine.ts'
+import { type Change, readRequest } from '../../../server/engine/metadata/format.ts'
 import { readMiss, readNote } from '../../../server/log/backup-notes.ts'
 import { controlKind } from '../../../server/log/control-records.ts'
 import { unwrapOptional } from '../../../server/log/optional-commands.ts'
@@ -28,6 +30,7 @@ import type { Turn } from './terms.ts'
 /** The names are on the heap. */
 const NAMES_MAX = 4_000_000
 const MISSES_MAX = 1_000_000
+const TOO_MANY = 'they are too many for the memory'
 /** A turn begins with a mark and a snapshot, a little after the time that it has noted. */
 const FIRST_SNAPSHOT_MS = 100
 /** These may delete the key that they write, though its flags do not say so. */
@@ -35,8 +38,10 @@ const MAY_DELETE = /^(move|vrem|bitop|(?!restore).*store)$/
 
 export class Deletions implements EntryTaker {
   readonly done = false
-  /** Whether the log was there from the flush up to now. */
-  isComplete = true
+  /** Why some are not known, as a clause; null if the log was there from the flush up to now. */
+  lack: string | null = null
+  /** The slots that the shard has not owned all the time, so that their deletions may be in another log. */
+  readonly unowned: Set<number> = new Set()
   private readonly names = new Map<number, Set<string>>()
   /** The misses that remove parts of keys, in order. */
   private misses: { readonly db: number; readonly args: Args }[] = []
@@ -47,15 +52,16 @@ export class Deletions implements EntryTaker {
   /** What goes during a restore may have been evicted for it, and a second try is to bring that back. */
   private isRestoring = false
 
-  /** A damaged log after the flush does not stand in the way of the undo. */
   static async since(turns: AsyncIterable<Turn | null> | Turn[], quiet: boolean): Promise<Deletions> {
     const deletions = new Deletions()
     try {
       for await (const turn of turns)
-        if (turn === null || !(await deletions.read(turn, quiet))) deletions.isComplete = false
+        if (turn === null) deletions.lack ??= "a part of the sites' histories cannot be read from here"
+        else if (!(await deletions.read(turn, quiet)))
+          deletions.lack ??= `the history${turn.history.ofShard} has a gap`
     } catch (error) {
       if (!(error instanceof Mistake || (error instanceof StoreError && error.isUnreadable))) throw error
-      deletions.isComplete = false
+      deletions.lack ??= 'the log is damaged'
     }
     return deletions
   }
@@ -65,6 +71,7 @@ export class Deletions implements EntryTaker {
   }
 
   takeCommand(logged: Args): void {
+    if (controlKind(logged) === 'metadata') return this.takeChange(readRequest(logged))
     const note = controlKind(logged) === 'backup' ? readNote(logged) : null
     if (note !== null && note.kind !== 'mark') this.isRestoring = note.kind === 'restore' && !note.isEnd
     const miss = note === null && controlKind(logged) === 'backup' ? readMiss(logged) : null
@@ -95,10 +102,16 @@ export class Deletions implements EntryTaker {
     }
   }
 
+  private takeChange(change: Change | null): void {
+    if (!this.isAfterFlush || change?.does !== 'SET' || change.kind !== 'backup-slots') return
+    for (const [slot, state] of parseClaim(change.value).entries())
+      if (state !== 'owned') this.unowned.add(slot)
+  }
+
   private takeMiss(args: Args): void {
     if (args.is(0, 'DEL')) for (let at = 1; at < args.argc; at++) this.addName(args.text(at))
     else if (this.misses.length < MISSES_MAX) this.misses.push({ db: this.db, args })
-    else this.isComplete = false
+    else this.lack ??= TOO_MANY
   }
 
   private forget(isFlushed: (db: number) => boolean): void {
@@ -109,7 +122,7 @@ export class Deletions implements EntryTaker {
   private addName(name: string): void {
     const names = this.names.getOrInsertComputed(this.db, () => new Set())
     if (names.size < NAMES_MAX) names.add(name)
-    else this.isComplete = false
+    else this.lack ??= TOO_MANY
   }
 
   private add(args: Args, command: string): void {

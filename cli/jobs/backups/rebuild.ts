@@ -18,7 +18,7 @@ import { slotsText } from '../cluster/nodes.ts'
 import { Arrivals } from './arrivals.ts'
 import type { Takes } from './bypass.ts'
 import { Deletions } from './deletions.ts'
-import { dbsOf, type ShardFlush } from './flushes.ts'
+import { dbsOf, momentBefore, type ShardFlush } from './flushes.ts'
 import { type Moment, outsideHistory } from './moment.ts'
 import { bytesOf, type Helpers, Replay } from './replay.ts'
 import { beginRdb, writeFunctions, writeKeys } from './scratch-server.ts'
@@ -39,6 +39,7 @@ interface Options {
   /** Whether an undo leaves out the keys that have been deleted since. */
   readonly merges?: boolean
   readonly turnsSince?: Source['turnsSince']
+  readonly lag?: Source['lag']
   readonly quiet: boolean
 }
 
@@ -52,6 +53,8 @@ export interface Rebuilt {
   readonly metadata: readonly Entry[]
   /** Sentences. */
   readonly warnings: readonly string[]
+  /** Why the result may be wrong, in clauses. Only `--partial` accepts that. */
+  readonly lacks: readonly string[]
 }
 
 /** @throws Mistake or StoreError */
@@ -70,7 +73,8 @@ export async function rebuild(moment: Moment, options: Options): Promise<Rebuilt
   writeFunctions(server, writer)
   const keys = writeKeys(server, writer, matcherOf(takes)) + (bypass?.keys ?? 0)
   writer.eof()
-  return { keys, isEmpty, points: [point], metadata: server.metadata.all(), warnings: [], scope: EVERYTHING }
+  const metadata = server.metadata.all()
+  return { keys, isEmpty, points: [point], metadata, warnings: [], lacks: [], scope: EVERYTHING }
 }
 
 /**
@@ -99,11 +103,14 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     let claim: SlotState[] | null = null
     const takes: Takes = (db, bytes, off, len) => {
       if ((flush.db >= 0 && db !== flush.db) || options.filter?.(bytes, off, len) === false) return false
-      if (claim?.[slotOfKey(db, bytes, off, len)] === 'foreign') return false
+      const slot = claim === null ? -1 : slotOfKey(db, bytes, off, len)
+      if (claim?.[slot] === 'foreign') return false
       if (deleted?.has(db, bytes, off, len)) {
         if (superseded.keys++ === 0) superseded.first = keyText(bytes.subarray(off, off + len))
         return false
       }
+      if (deleted && claim && (claim[slot] !== 'owned' || deleted.unowned.has(slot)))
+        deleted.lack ??= `the slot ${slot} has moved`
       if (!isRepeat && written.size === 0) return true
       const name = `${db} ${latin1(bytes, off, len)}`
       if (written.has(name)) return false
@@ -129,12 +136,27 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
       `Leaving out ${count(superseded.keys, 'key')} that clients have deleted or shortened since, ` +
         `such as ${superseded.first}. --match without --merge brings back the old values.`,
     )
-  if (deletions.values().some(({ isComplete }) => !isComplete))
-    warnings.push(
-      'Not all of the log since the flush could be used, so keys deleted since then may come back.',
-    )
+  const causes = [...deletions.values()].map(({ lack }) => lack ?? (options.lag && 'archiving is behind'))
+  const lacks = [...new Set(causes.filter(Boolean))].map(
+    cause => `Not all deletions since the flush are known, because ${cause}, so deleted keys may come back`,
+  )
   const dbs = dbsOf(flushes)
-  return { keys, isEmpty: false, points, metadata: metadata!, warnings, scope: { dbs, slots } }
+  return { keys, isEmpty: false, points, metadata: metadata!, warnings, lacks, scope: { dbs, slots } }
+}
+
+/**
+ * What the backups lack of the moment before these flushes. A shard that has left the cluster has taken the
+ * history on its disks along, and with it the record of its own flush.
+ */
+export async function lacksBefore(
+  histories: readonly ShardHistory[],
+  flushes: readonly ShardFlush[],
+  quiet: boolean,
+): Promise<readonly string[]> {
+  const shards = new Set(histories.map(({ shard }) => shard))
+  if (histories.every(({ peers }) => peers.isSubsetOf(shards))) return []
+  const options = { sink() {}, filter: () => false, isPartial: true, mayBypass: false, quiet }
+  return (await rebuild(await momentBefore(histories, flushes), options)).lacks
 }
 
 function matcherOf(takes: Takes): (db: Database) => boolean {
@@ -226,14 +248,13 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
   const lack = `No shard has a backup of the slots ${slotsText(missing)} at that moment`
   if (missing.length > 0 && !options.isPartial)
     throw new Mistake(`${lack}; choose another with --at, or go without them with --partial.`)
-  if (missing.length > 0) warnings.push(`${lack}.`)
+  const lacks = missing.length > 0 ? [lack] : []
   if (moving.length > 0)
     warnings.push(
       `The slots ${slotsText(moving)} were moving; their keys may be as of ${timeText(horizonMs)}.`,
     )
-  if (torn.length > 0)
-    warnings.push(`Keys that had left the slots ${slotsText(torn)} by then may be missing.`)
+  if (torn.length > 0) lacks.push(`Keys that had left the slots ${slotsText(torn)} by then may be missing`)
   keys += merge.finish(writer)
   writer.eof()
-  return { keys, isEmpty, points, metadata, warnings, scope: EVERYTHING }
+  return { keys, isEmpty, points, metadata, warnings, lacks, scope: EVERYTHING }
 }

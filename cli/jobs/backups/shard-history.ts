@@ -1,5 +1,5 @@
 /** The backups of one shard. A week of log has half a million segments, so hours are listed as needed. */
-import { type Fact, holesIn, type Interval } from '../../../server/backup/facts.ts'
+import { type Fact, holesIn, type Interval, valuesOf } from '../../../server/backup/facts.ts'
 import {
   flushesIn,
   QUIET_MS,
@@ -110,6 +110,11 @@ export class ShardHistory {
   /** With a space before it, or ''. */
   get ofShard(): string {
     return this.shard === UNSHARDED ? '' : ` of the shard ${this.shard.slice(0, 10)}`
+  }
+
+  /** The other shards that its cluster has had. */
+  get peers(): Set<string> {
+    return new Set(valuesOf(this.facts, 'with').map(shardOf))
   }
 
   /** Whether it ends because the other site has taken over. */

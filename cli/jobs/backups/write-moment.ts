@@ -9,7 +9,7 @@ import { choices, momentText, type Pin, type Recipient } from './choice.ts'
 import type { BackupsFlags } from './flags.ts'
 import { firstOf } from './flushes.ts'
 import { flushText } from './moment.ts'
-import { type Rebuilt, rebuild, rebuildFlushed } from './rebuild.ts'
+import { lacksBefore, type Rebuilt, rebuild, rebuildFlushed } from './rebuild.ts'
 import { placeText, type Source, withSource } from './source.ts'
 
 export interface Written extends Rebuilt {
@@ -52,7 +52,12 @@ export function writeMoment(
       if (flags.beforeFlush) await recipient?.admit('moment' in choice ? null : choice.flushes)
       const rebuilt = await ('moment' in choice
         ? rebuild(choice.moment, options)
-        : rebuildFlushed(choice.flushes, { ...options, turnsSince: source.turnsSince }))
+        : rebuildFlushed(choice.flushes, { ...options, turnsSince: source.turnsSince, lag: source.lag }))
+      const lacks = [...rebuilt.lacks]
+      if ('flushes' in choice) lacks.push(...(await lacksBefore(source.histories, choice.flushes, quiet)))
+      if (lacks.length > 0 && !isPartial)
+        throw new Mistake(`${lacks.join('. ')}. To accept that, add --partial.`)
+      for (const lack of lacks) warn(`${lack}.`)
       const moment =
         'moment' in choice ? choice.moment : { flush: firstOf(choice.flushes), points: rebuilt.points }
       if (recipient && seeksData && rebuilt.isEmpty) {

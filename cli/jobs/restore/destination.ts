@@ -149,9 +149,12 @@ export class Destination {
     return lag === null ? info.backup?.timeline : undefined
   }
 
-  /** From now on it notes the keys that clients delete, and does not let this connection bring them back. */
-  async watchDeletions(): Promise<void> {
-    if (this.pending !== null) await this.session.call('REPLCONF', 'RESTORE-WATCH', '')
+  /**
+   * From now on it notes the keys that clients delete, and does not let this connection bring them back.
+   * Returns false if it has not done so all the time since the last call.
+   */
+  async watchDeletions(): Promise<boolean> {
+    return this.pending === null || textOf(await this.session.call('REPLCONF', 'RESTORE-WATCH', '')) !== '0'
   }
 
   get isShard(): boolean {

@@ -41,12 +41,25 @@ const SMALL_BYTES = 32 * 1024
 const MAX_TRIES = 3
 const NONE = { keys: 0, bytes: 0 }
 
+/** An undo has lost track of what clients delete, and must read the log again. */
+class Unwatched extends Mistake {}
+
 export async function restore(
   first: string | undefined,
   second: string | undefined,
-  given: RestoreFlags,
+  flags: RestoreFlags,
 ): Promise<number> {
-  const origin = originOf(first, second, given)
+  const origin = originOf(first, second, flags)
+  for (let tries = 1; ; tries++) {
+    const result = await attempt(restoreFrom(origin, flags))
+    if (!(result instanceof Mistake)) return result
+    if (!(result instanceof Unwatched)) throw result
+    if (tries === MAX_TRIES) throw new Mistake(`${result.message} The restore is incomplete; run it again.`)
+    warn(`${result.message} Starting again.`)
+  }
+}
+
+async function restoreFrom(origin: Origin, given: RestoreFlags): Promise<number> {
   const isImplied = origin.path === undefined && turnsBack(given)
   const flags = isImplied ? { ...given, replace: true } : given
   const target = (overwrites(flags) ? readCertainTarget : readTarget)(origin.targetArgument, flags, 'server')
@@ -103,8 +116,8 @@ export async function restore(
     print(...(await forecast({ indexes, difference }, parts, flags)))
     return code
   }
+  await expectWatch(all, opened, flags)
   const undoMs = await announcement.begin(all, opened)
-  for (const each of keepsExisting(flags) ? all : []) await each.watchDeletions()
   for (const each of all) if (each.before.memory.max > 0) await each.ignoreEvictions()
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
@@ -116,11 +129,19 @@ export async function restore(
     target,
     flags,
   )
+  await expectWatch(all, opened, flags)
   if (!flags.quiet) print(...outcomes)
   await belongings.restore(all)
   await announcement.end(all, opened)
   if (!flags.quiet) print(...belongings.counts.map(what => `Restored ${what}.`))
   return code
+}
+
+/** The watch that `lookAt` has begun ends with a failover or a restart, and when it is full. */
+async function expectWatch(all: readonly Destination[], { pin }: Opened, flags: RestoreFlags): Promise<void> {
+  for (const each of keepsExisting(flags) ? all : [])
+    if (!(await each.watchDeletions()) && pin?.isUndo)
+      throw new Unwatched(`${each.session.where} may have missed deletions since the log was read.`)
 }
 
 /** What fits the target then fits here, and takes as much memory as it will there. */
@@ -211,6 +232,7 @@ async function write(
     if (all[0]!.takesChunks) await attempt(next.askForChunks())
     all[0]!.session.close()
     all[0] = next
+    if (keepsExisting(flags) && opened.pin?.isUndo) throw new Unwatched(result.message)
     // The new primary may lack any part of what the old one had accepted.
     warn(`${result.message} Starting again on the primary ${next.session.where}.`)
     next.confine(scope, flags.replace === true)

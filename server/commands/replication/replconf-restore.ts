@@ -5,7 +5,7 @@
  *   REPLCONF RESTORE-END "id source-time"
  *   REPLCONF RESTORE-LOCK ""                       only connections of this name may write until the end
  *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
- *   REPLCONF RESTORE-WATCH ""                      see `watch` in server/backup/misses.ts
+ *   REPLCONF RESTORE-WATCH ""                      1 or 0; see `watch` in server/backup/misses.ts
  *   REPLCONF RESTORE-TERMS ""                      those of server/backup/terms.ts, as a JSON array
  *
  * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
@@ -33,10 +33,8 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
   if (!server.host.users.get(client.user)?.mayRun('restore'))
     reply.error('NOPERM Only a user who may run RESTORE announces a restore')
   else if (isQuestion) reply.bulkText(server.metadata.get('restore', 'pending') ?? '')
-  else if (isWatch) {
-    ctx.node.backups?.misses.watch(client)
-    reply.ok()
-  } else announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
+  else if (isWatch) reply.integer(Number(ctx.node.backups?.misses.watch(client) ?? true))
+  else announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
   return true
 }
 

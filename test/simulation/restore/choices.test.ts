@@ -78,7 +78,7 @@ test('a merge brings back what has gone during a restore, but not what clients h
   expect((await chosen(world, MERGE)).names).toEqual(['0 a', '0 precious'])
 })
 
-test('a merge goes on without a damaged log after the flush, and says so', async () => {
+test('a merge knows that a damaged log after the flush may hide deletions', async () => {
   const { world, primary, store } = deployment('')
   send(world, primary, 'FLUSHALL')
   for (const key of 'ab') send(world, primary, `SET ${key} 1`, `DEL ${key}`)
@@ -87,7 +87,7 @@ test('a merge goes on without a damaged log after the flush, and says so', async
   const [{ timeMs }] = await (await ShardHistory.allIn(store.forTools))[0].flushes()
   expect(await chosen(world, MERGE, { term: { flushMs: timeMs, isCertain: true } })).toMatchObject({
     keys: 3,
-    warnings: [expect.stringContaining('may come back')],
+    lacks: [expect.stringContaining('may come back')],
   })
 })
 

@@ -2,8 +2,11 @@
 import { expect, test } from 'vitest'
 import { timeText } from '../../../cli/core/flags/times.ts'
 import { dataDigest } from '../../../server/keyspace/digest.ts'
-import { Scene } from '../cluster-quorum/scene.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
+import { idOf } from '../cluster/shards.ts'
+import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
+import { request } from '../world/client.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { holdfast } from '../world/tool-ports.ts'
 import type { World } from '../world/world.ts'
@@ -153,7 +156,6 @@ test('what is deleted after a flush stays deleted, also on the next primary', as
   send(`MSET ${lines.map((_, at) => `k${at + 10} old`).join(' ')}`, 'SADD tokens revoked valid', 'FLUSHALL')
   const next = servers[1]
   trio.elect(next)
-  world.run(200)
   trio.demand(next, ...lines, 'SREM tokens revoked')
   const undone = await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${next.host}:6379`])
   expect(undone.code, undone.stderr).toBe(0)
@@ -183,4 +185,80 @@ test('without --merge too, a deletion counts, also one from before a restart', a
   send('DEL after')
   expect(await restore('--before-flush')).toMatchObject({ code: 0 })
   expect(keys()).toEqual(['kept'])
+})
+
+test('a deletion counts from the first request to a new primary on', () => {
+  const { trio, world, servers, send } = scene('quorum-writes no', 2)
+  send('SET session old', 'FLUSHALL')
+  world.run(200)
+  const client = trio.connect(servers[1])
+  const { replicationLog } = servers[1].node.server
+  client.write(request(['REPLICAOF', 'NO', 'ONE']) + request(['DEL', 'session']))
+  world.run(20)
+  expect(client.replies).toEqual(['+OK', ':0'])
+  expect(latin1(replicationLog.read(replicationLog.start, Infinity))).toContain('miss 3:DEL7:session')
+})
+
+test('an undo across a gap in the history is refused, since it may bring back deleted keys', async () => {
+  const { world, send, keys, restore } = scene('enable-protected-configs yes')
+  send('MSET session old kept old', 'FLUSHALL')
+  world.run(1500)
+  send('CONFIG SET backup-to ')
+  world.run(500)
+  send('DEL session', 'CONFIG SET backup-to local')
+  world.run(1500)
+  const refused = await restore('--before-flush', '--merge')
+  expect([refused.code, keys()]).toEqual([1, []])
+  expect(refused.stderr).toContain('because the history has a gap, so deleted keys may come back')
+  expect(await restore('--before-flush', '--merge', '--partial')).toMatchObject({ code: 0 })
+})
+
+test('a failover after the tool has read the log hides no deletion', async () => {
+  const { trio, world, servers, send, keys } = scene('quorum-writes receipt', 3)
+  send('MSET session old kept old', 'FLUSHALL')
+  const [first, second] = servers
+  const failOverAndBack = (_: string, line: string): void => {
+    if (!line.startsWith('The backup has')) return
+    world.onNote.delete(failOverAndBack)
+    trio.elect(second)
+    trio.demand(second, 'DEL session')
+    world.run(500)
+    trio.elect(first)
+  }
+  world.onNote.add(failOverAndBack)
+  const undone = await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${first.host}:6379`])
+  expect([undone.code, keys()], undone.stderr).toEqual([0, ['kept']])
+})
+
+function flushedCluster() {
+  const cluster = new Scene(2, CONFIG.split('\n'), 2)
+  const { world, servers } = cluster
+  for (const [at, server] of servers.entries())
+    cluster.demand(server, `SET ${[KEY, cluster.keys[1]][at]} old`)
+  world.run(6000)
+  for (const server of servers) cluster.demand(server, 'FLUSHALL')
+  world.run(1500)
+  const undo = (...words: string[]) =>
+    holdfast(world, ['restore', '--before-flush', ...words, '-u', `${servers[0].host}:6379`])
+  return { cluster, world, servers, undo }
+}
+
+test('an undo is refused if the deletions of a key are in the log of another shard', async () => {
+  const { cluster, world, servers, undo } = flushedCluster()
+  cluster.migrate(servers[0], servers[1])
+  world.run(1500)
+  expect(cluster.ask(servers[1], `DEL ${KEY}`)).toBe(':0')
+  expect((await undo('--merge')).stderr).toMatch(/because the slot \d+ has moved/)
+  expect(cluster.ask(servers[1], `EXISTS ${KEY}`)).toBe(':0')
+})
+
+test('an undo is refused if a shard has taken its history along', async () => {
+  const { cluster, world, servers, undo } = flushedCluster()
+  cluster.migrate(servers[1], servers[0], '8192 16383')
+  world.run(1500)
+  cluster.demand(servers[0], `CLUSTER FORGET ${idOf(servers[1])}`)
+  servers[1].kill()
+  world.run(1500)
+  expect((await undo('--merge')).stderr).toContain('No shard has a backup of the slots 8192-16383')
+  expect(await undo('--merge', '--partial')).toMatchObject({ code: 0 })
 })
