@@ -180,7 +180,10 @@ function addRestore(program: Command): void {
     .option('--only-db <number>', 'only the keys of this database', wholeNumber)
     .option('--with-users', 'also restore the users, and the settings that are safe to take over')
     .option('--dry-run', 'check everything, say what would happen, and change nothing')
-    .option('--skip-unsupported', 'leave out keys of types that Holdfast lacks')
+    .option(
+      '--skip-unsupported',
+      'leave out keys of types that Holdfast lacks, and indexes that cannot be built',
+    )
     .addOption(
       new Option('--rdb-version-check <how>', 'relaxed tries later versions').choices(['strict', 'relaxed']),
     )

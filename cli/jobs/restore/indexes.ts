@@ -8,6 +8,8 @@ import { sentence } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import type { Scope } from '../../core/files/key-filter.ts'
 import { warn } from '../../core/output/output.ts'
+import { whyNotIndex } from '../check/indexes.ts'
+import type { Destination } from './destination.ts'
 import type { RestoreFlags } from './flags.ts'
 
 export interface StoredIndex {
@@ -51,7 +53,6 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
       return [{ name, requests }]
     } catch (error) {
       if (!(error instanceof SearchError)) throw error
-      warn(`Leaving out the index ${readable(name)}, whose definition is malformed.`)
       return []
     }
   })
@@ -61,27 +62,61 @@ export function indexesIn(metadata: readonly Entry[]): StoredIndex[] {
   ]
 }
 
-/** Indexes come with the whole of database 0. With a part of it, those that the target lacks are named. */
+/**
+ * Indexes come with the whole of database 0. With a part of it, those that the target lacks are named.
+ * @throws Mistake if the target would refuse one
+ */
 export async function chooseIndexes(
   metadata: readonly Entry[],
   { dbs }: Scope,
-  session: Session,
-  { match, onlyDb = 0 }: RestoreFlags,
+  destination: Destination,
+  { match, onlyDb = 0, skipUnsupported }: RestoreFlags,
 ): Promise<StoredIndex[]> {
-  const indexes = onlyDb !== 0 || dbs?.includes(0) === false ? [] : indexesIn(metadata)
-  if (match === undefined || indexes.length === 0) return indexes
+  if (onlyDb !== 0 || dbs?.includes(0) === false) return []
+  const { session } = destination
+  const indexes = indexesIn(metadata)
+  const defined = metadata.filter(({ kind }) => kind === 'index')
+  if (defined.length === 0) return match === undefined ? indexes : []
   const listed = await session.call('FT._LIST')
   const present = 'items' in listed ? listed.items.map(textOf) : []
-  const lacked = indexes.filter(
-    ({ name, requests }) => requests[0]![0] === 'FT.CREATE' && !present.includes(name),
-  )
-  const names = lacked.map(({ name }) => readable(name)).join(', ')
-  if (lacked.length > 0) warn(`--match restores no search indexes, and the target lacks these: ${names}.`)
-  return []
+  const lacked = defined.filter(({ name }) => !present.includes(name))
+  if (match !== undefined) {
+    const names = lacked.map(({ name }) => readable(name)).join(', ')
+    if (lacked.length > 0) warn(`--match restores no search indexes, and the target lacks these: ${names}.`)
+    return []
+  }
+  const refused = new Set<string>()
+  for (const { name, value } of lacked) {
+    const creation = indexes.find(each => each.name === name)?.requests[0]
+    const why = await whyRefused(destination, name, value, creation)
+    if (why === null) continue
+    if (!skipUnsupported) throw new Mistake(`${why} --skip-unsupported restores the rest.`)
+    warn(`${why} It is left out.`)
+    refused.add(name)
+  }
+  return indexes.filter(({ name, requests }) => requests[0]![0] !== 'FT.CREATE' || !refused.has(name))
+}
+
+/** A sentence, or null. A transaction that is discarded shows whether the command is known and allowed. */
+async function whyRefused(
+  { before, session }: Destination,
+  name: string,
+  stored: string,
+  creation: readonly string[] | undefined,
+): Promise<string | null> {
+  if (creation === undefined) return `The definition of the index ${readable(name)} cannot be read.`
+  await session.ask('MULTI')
+  const error = await session.errorOf(...creation.map(word => Buffer.from(word, 'latin1')))
+  await session.ask('DISCARD')
+  if (error !== null && /^NOPERM|unknown command/.test(error))
+    return sentence(
+      `${session.where} cannot take the index ${readable(name)}: ${error.split(', with args')[0]}`,
+    )
+  return before.isOurs ? whyNotIndex(name, stored) : null
 }
 
 /**
- * Returns how many were created. An index that the target has stays as it is. This comes before the keys,
+ * Returns how many were created, and adds to `refusals`. An index that the target has stays as it is. This comes before the keys,
  * which an index with SKIPINITIALSCAN would otherwise leave out; a refusal does not stop those.
  * @param sessions to each shard that was just flushed: the others hear of that later, and would then drop
  * an index that only they have been given
@@ -89,6 +124,7 @@ export async function chooseIndexes(
 export async function restoreIndexes(
   sessions: readonly Session[],
   indexes: readonly StoredIndex[],
+  refusals: Set<string>,
 ): Promise<number> {
   const created = new Set<string>()
   for (const session of sessions) {
@@ -99,7 +135,9 @@ export async function restoreIndexes(
         const what = words[0] === 'FT.DICTADD' ? 'dictionary' : 'index'
         const why = error?.split(', with args')[0]
         if (why !== undefined && !why.includes('Index already exists'))
-          warn(sentence(`${session.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`))
+          refusals.add(
+            sentence(`${session.where} refused ${words[0]} for the ${what} ${readable(name)}: ${why}`),
+          )
         if (words[0] !== 'FT.CREATE') continue
         if (error !== null) break
         created.add(name)

@@ -84,7 +84,7 @@ async function restoreFrom(origin: Origin, given: RestoreFlags): Promise<number>
   if (isSelection(flags) && contents.keys === 0 && all.every(each => deletes(each).keys === 0))
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
-  const indexes = await chooseIndexes(metadata, scope, all[0]!.session, flags)
+  const indexes = await chooseIndexes(metadata, scope, all[0]!, flags)
   const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
   const hasMore = flags.withUsers || indexes.length + contents.libraries.length > 0
   if (opened.isEmpty && (given.replace || isSelection(flags) || (hasMore && !(isImplied && difference))))
@@ -122,8 +122,9 @@ async function restoreFrom(origin: Origin, given: RestoreFlags): Promise<number>
   if (overwrites(flags)) await tellUndo(all, undoMs, flags)
   // Clients may have written since the first try, and no flag has allowed to overwrite that.
   else if (announcement.isAdmitted && !flags.beforeFlush) await tellUndo(all, 0, flags)
+  const refusals = new Set<string>()
   const outcomes = await write(
-    { opened, libraries, indexes, difference },
+    { opened, libraries, indexes, difference, refusals },
     announcement,
     destinations,
     target,
@@ -134,7 +135,8 @@ async function restoreFrom(origin: Origin, given: RestoreFlags): Promise<number>
   await belongings.restore(all)
   await announcement.end(all, opened)
   if (!flags.quiet) print(...belongings.counts.map(what => `Restored ${what}.`))
-  return code
+  for (const refusal of refusals) warn(refusal)
+  return refusals.size > 0 ? exitCodes.problems : code
 }
 
 /** The watch that `lookAt` has begun ends with a failover or a restart, and when it is full. */

@@ -19,6 +19,8 @@ export interface Load {
   readonly indexes: readonly StoredIndex[]
   /** Without it, all keys are written. */
   readonly difference: Difference | null
+  /** Gets a sentence for each part of an index that the target refuses. */
+  readonly refusals: Set<string>
 }
 
 /** The difference, unless `--replace` must flush all the same. */
@@ -86,6 +88,7 @@ export async function transfer(
   const created = await restoreIndexes(
     definers.map(({ session }) => session),
     indexes,
+    load.refusals,
   )
   const parts = destinations.map(destination => new Requests(destination, flags))
   const visit = (visited: Visited): void => {

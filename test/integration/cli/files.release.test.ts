@@ -147,10 +147,10 @@ test('search indexes come back with the keys; one that cannot be built is named,
   writeFileSync(path('redis.rdb'), rdbWithIndexes(26, productsIndex(26), HINDI_INDEX))
   const [checked, first] = await Promise.all([
     holdfast('check', 'redis.rdb'),
-    holdfast('restore', 'redis.rdb', at(ours), '--merge'),
+    holdfast('restore', 'redis.rdb', at(ours), '--merge', '--skip-unsupported'),
   ])
   expect(checked.out).toContain('Holdfast cannot build the index hindi: ')
-  expect(first.err).toContain('refused FT.CREATE for the index hindi: ')
+  expect(first.err).toMatch(/cannot build the index hindi: .* It is left out/)
   await ask(ours, 'FT.ALTER products SCHEMA ADD n\xe9w TAG', 'HSET p:1 n\xe9w x', 'FT.DICTADD d w')
   const [live] = await Promise.all([holdfast('check', at(ours)), holdfast('backup', 'indexed.rdb', at(ours))])
   expect(live.out).not.toContain('index')

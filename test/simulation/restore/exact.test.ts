@@ -110,6 +110,25 @@ test('--at alone takes data and indexes back, and leaves equal values of every t
   expect(digest()).toEqual(before)
 })
 
+test('an index that the target would refuse stops the restore before its first write', async () => {
+  const { world, send, keys, restore } = scene()
+  send('SET old a', 'FT.CREATE products SCHEMA f TAG')
+  const at = nowIn(world)
+  send('FT.DROPINDEX products', 'RENAME old new', 'ACL SETUSER default -ft.create')
+  const refused = await restore('--at', at)
+  expect([refused.code, keys()]).toEqual([1, ['new']])
+  expect(refused.stderr).toContain('cannot take the index products: NOPERM')
+  expect([(await restore('--at', at, '--skip-unsupported')).code, keys()]).toEqual([0, ['old']])
+})
+
+test('a part of an index that the target refuses later is a problem of the restore', async () => {
+  const { world, send, restore } = scene()
+  send('SET k v', 'FT.CREATE products SCHEMA f TAG', 'FT.ALIASADD shop products')
+  const at = nowIn(world)
+  send('FT.DROPINDEX products', 'ACL SETUSER default -ft.aliasadd')
+  expect(await restore('--at', at)).toMatchObject({ code: 2, stderr: expect.stringContaining('FT.ALIASADD') })
+})
+
 test('without SYNC, the new keys are deleted all the same', async () => {
   const { world, send, keys, restore } = scene('rename-command SYNC ""')
   send('SET cart:1 a')
