@@ -159,7 +159,9 @@ class Import {
     const isLocked = await lockOut(route.target)
     if (!isLocked && this.disturbances === 0)
       this.tell('The target cannot refuse other writers. Let nobody write to it: the import undoes that.')
-    const wasEmpty = this.isFresh && this.announced === null && !this.flags.replace
+    else if (this.flags.merge && this.disturbances === 0)
+      this.tell('The target refuses other writers until the import has ended.')
+    const wasEmpty = this.isFresh && this.announced === null && !this.flags.replace && !this.flags.merge
     if (wasEmpty && (await holdingsOf(route)) !== null)
       throw new Unsafe('Another client has just written to the target, so this import does not begin.')
   }
@@ -168,8 +170,7 @@ class Import {
     const { flags } = this
     const { destinations } = route
     if (this.disturbances > 0) await claim(route.target)
-    // With --merge the target may be in use, and only keys of the source's names are overwritten.
-    if (!flags.merge) await this.lock(route)
+    await this.lock(route)
     if (this.disturbances > 0) {
       await expectAnnounced(route.target, this.announced)
       await expectSourceData(route, this.copiedMax)

@@ -48,6 +48,15 @@ describe.skipIf(!hasOracles)('the safety of an import', () => {
     expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('--replace deletes')
   })
 
+  test('--merge reverts no write that the target has confirmed', async () => {
+    await ask(redis, 'SET a 1')
+    await ask(ours, 'SET own 1')
+    const run = await follow(url(redis, 'dump'), at(ours), '--merge')
+    expect(String(await ask(ours, 'SET a 2').catch(String))).toContain('IMPORTING')
+    expect(await run.cutOver()).toEqual(EQUAL)
+    expect(await ask(ours, 'SET a 2')).toBe('OK')
+  })
+
   test('a second import is refused', async () => {
     const run = await follow(url(redis, 'dump'), at(ours))
     expect(await mistake('import', url(redis, 'dump'), at(ours))).toContain('Another import')
