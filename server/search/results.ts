@@ -2,7 +2,7 @@
  * Finds the results of FT.SEARCH on this node, as plain data that can be merged with those of other shards.
  */
 
-import { bytesOf, normalised, partOf, plain } from './aggregate/value.ts'
+import { bytesOf, normalised, plain } from './aggregate/value.ts'
 import { fieldReader, isNormalised } from './fields.ts'
 import { Highlighter, type Rarities, raritiesOf } from './highlight/highlighter.ts'
 import type { Index } from './index/index.ts'
@@ -18,8 +18,6 @@ import { type Entry, numberAt } from './storage/entry.ts'
 import { TopCollector } from './top-collector.ts'
 import type { Visibility } from './visibility.ts'
 
-/** Texts are sorted by this many bytes. */
-const SORT_KEY_BYTES = 256
 /** In units of `Pace`: finding a key, and this many bytes of what is read from it. */
 const LOAD_WORK = 8
 const BYTES_PER_UNIT = 256
@@ -206,8 +204,7 @@ function sortKeyReader(run: Run, { sortBy, query }: Ranking): (entry: Entry) => 
     pace.spend(LOAD_WORK + text.length / BYTES_PER_UNIT)
     if (type === 'NUMERIC' && typeof value === 'number') return value
     if (value === null || (type === 'NUMERIC' && !isByText)) return null
-    const start = text.length > SORT_KEY_BYTES ? partOf(text, 0, SORT_KEY_BYTES) : text
-    return folds ? normalised(start) : start
+    return folds ? normalised(text) : text
   }
 }
 

@@ -109,6 +109,11 @@ test.each([
   expect(texts(utf8('grün'), 'grin', 'green').found(query)).toBe(keys)
 })
 
+test('long texts are sorted by all their bytes', () => {
+  const room = roomOf('SCHEMA t TEXT SORTABLE', ...[...'cab'].map(last => ({ t: 'x'.repeat(300) + last })))
+  expect(room.find('*', 'SORTBY', 't')).toBe('1 2 0')
+})
+
 test('each document is stemmed in its own language', () => {
   const room = roomOf(
     'LANGUAGE_FIELD l SCHEMA t TEXT',
