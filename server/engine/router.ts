@@ -32,8 +32,12 @@ export const CONFLICT = 'CONFLICT'
 export interface KeyCopies {
   /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
   wasWritten(db: number, key: Uint8Array): boolean
-  /** At the source: a client has written or deleted it since the slot was opened, and it has not moved. */
+  /** At the source: a MIGRATE has ended without moving it, so the target may have a copy. */
+  leftBehind(db: number, key: Uint8Array): void
+  /** At the source: it was left behind, or a client has written or deleted it, and it has not moved since. */
   isWrittenHere(db: number, key: Uint8Array): boolean
+  /** The names of such keys in a slot that is leaving. A copy at the target does not count. */
+  heldNames(slot: number): string[]
   /** Those of such keys that do not exist. Their copies at the target have yet to be deleted. */
   tombstones(slot: number): Uint8Array[]
   yieldsTo(db: number, key: Uint8Array): Yielding

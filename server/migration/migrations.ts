@@ -137,6 +137,9 @@ export class Migrations {
     const { outcome, copy } = request
     if (!copy && keyspace.state.primariesFollowed !== migration.followed) error ??= errors.readOnly
     else if (!copy) this.remove(request.db, arrived)
+    const left = new Set(request.parcels).difference(new Set(copy ? [] : arrived))
+    if (migration.hasSent)
+      for (const { key } of left) this.server.router?.openSlots.leftBehind(request.db, key)
     const { waiting } = this.engine
     if (error === null) waiting.finish(outcome, '+OK\r\n')
     else waiting.fail(outcome, error)
@@ -206,6 +209,8 @@ class Migration {
   /** `KeyspaceState.primariesFollowed` at its start. */
   readonly followed: number
   target!: Target
+  /** In any attempt. */
+  hasSent = false
   private readonly keeper: Migrations
   private readonly arrived: Parcel[] = []
   /** The target's first error reply. */
@@ -261,7 +266,7 @@ class Migration {
       const rest = payload === null ? EXPIRED : [String(ttl), payload, ...replaces]
       this.ask(parcel, [asking ? 'RESTORE-ASKING' : 'RESTORE', key, ...rest])
     }
-    this.sent = true
+    this.sent = this.hasSent = true
     this.unsent = target.client.unsentBytes
     this.watch()
   }

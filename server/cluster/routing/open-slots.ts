@@ -12,7 +12,8 @@
  *
  * A key that a client deletes at the source may have a copy at the target, from a MIGRATE that has failed. So
  * the source keeps a *tombstone*: it goes on answering for that key and lists it, and MIGRATE sends it as a
- * deletion. With or without a sync set, the source has this note for each key that clients write:
+ * deletion. With or without a sync set, the source has this note for each key that clients write, and for each
+ * that a MIGRATE has left behind. It stays when the move is called off, since the copy does too:
  *
  *   <slot> <digest> name   The key's name. The note is a tombstone while the key does not exist.
  */
@@ -85,8 +86,12 @@ export class OpenSlots implements KeyCopies {
     if (this.isMoving) return
     const name = nameOf(db, buf.subarray(off, off + len))
     this.note(name, role)
-    if (role === 'source' && db === 0 && server.metadata.get(KIND, name + NAME) === undefined)
-      server.metadata.set(KIND, name + NAME, latin1(buf, off, len))
+    if (role === 'source' && db === 0) this.noteName(name, buf.subarray(off, off + len))
+  }
+
+  private noteName(name: string, key: Uint8Array): void {
+    const { metadata } = this.server
+    if (metadata.get(KIND, name + NAME) === undefined) metadata.set(KIND, name + NAME, latin1(key))
   }
 
   // At the target -------------------------------------------------------------------------------------------
@@ -124,14 +129,24 @@ export class OpenSlots implements KeyCopies {
     return metadata.get(KIND, nameOf(db, key) + NAME) !== undefined
   }
 
-  tombstones(slot: number): Uint8Array[] {
-    const { keyspace, metadata } = this.server
+  leftBehind(db: number, key: Uint8Array): void {
+    if (db === 0 && this.topology.migrating.has(slotOfKey(db, key)) && this.mayLog())
+      this.noteName(nameOf(db, key), key)
+  }
+
+  heldNames(slot: number): string[] {
     if (!this.topology.migrating.has(slot)) return []
-    return metadata
+    return this.server.metadata
       .entries(KIND)
       .filter(([name]) => name.endsWith(NAME) && name.startsWith(`${slot} `))
-      .map(([, key]) => latin1Bytes(key))
-      .filter(key => keyspace.databases[0]!.table.peek(key) === 0)
+      .map(([, key]) => key)
+  }
+
+  tombstones(slot: number): Uint8Array[] {
+    const { table } = this.server.keyspace.databases[0]!
+    return this.heldNames(slot)
+      .map(key => latin1Bytes(key))
+      .filter(key => table.peek(key) === 0)
   }
 
   /** Before we serve after an accepted loss: it may have undone the move of any key that was leaving. */
@@ -191,6 +206,7 @@ export class OpenSlots implements KeyCopies {
       if (topology.isOpen(slot) || doubted.has(slot)) continue
       const isOurs = topology.isOfOurShard(slot)
       // The move was called off, and the target may keep its copies for any length of time.
+      if (isOurs && name.endsWith(NAME)) continue
       if (isOurs && name === String(slot) && this.stateOf(slot) !== undefined)
         this.setState(slot, 'unwatched')
       // A target that has closed the slot with keys in it will open it again.

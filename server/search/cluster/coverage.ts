@@ -4,6 +4,7 @@
  * claims only those whose keys it cannot have missed.
  */
 import { keySlot, SLOT_COUNT, slotOfName } from '../../../shared/bytes/key-slot.ts'
+import { latin1 } from '../../../shared/bytes/text.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { formatRanges, parseRanges } from '../../cluster/slot-ranges.ts'
 import type { Topology } from '../../cluster/topology.ts'
@@ -73,6 +74,10 @@ export class SlotMap {
     return !this.mayHaveStrays
   }
 
+  heldNames(slot: number): string[] {
+    return this.server.router!.openSlots.heldNames(slot)
+  }
+
   /** A slot that is paused for its commit may already be served by its next owner. */
   holding(slot: number): Holding | null {
     const { topology, server } = this
@@ -86,12 +91,14 @@ export class SlotMap {
 export class Coverage {
   private readonly map: SlotMap
   private readonly budget: Budget
+  private readonly held: ReadonlySet<string>
   private readonly before = new Array<Holding | null>(SLOT_COUNT).fill(null)
   private readonly counts = new Uint32Array(SLOT_COUNT)
   /** The matches of the slots in which another node may have the same. */
   private readonly listed = new Map<number, Set<string>>()
 
-  constructor(map: SlotMap, { fresh, begun }: Ask, budget: Budget) {
+  constructor(map: SlotMap, { fresh, begun, held }: Ask, budget: Budget) {
+    this.held = new Set(held)
     this.map = map
     this.budget = budget
     const add = (slot: number, isBegun: boolean): void => {
@@ -106,7 +113,8 @@ export class Coverage {
   }
 
   includes(key: Uint8Array): boolean {
-    return this.before[keySlot(key, 0, key.length)] !== null
+    const holding = this.before[keySlot(key, 0, key.length)]
+    return holding !== null && !(holding === 'arriving' && this.held.has(latin1(key)))
   }
 
   /** See `Count`. */
@@ -138,7 +146,13 @@ export class Coverage {
       total += this.counts[slot]!
       if (this.listed.has(slot)) keys.push([...this.listed.get(slot)!])
     }
-    const claims = { settled: formatRanges(settled), arriving: formatRanges(arriving), leaving }
+    const held = leaving.flatMap(([slot]) => this.map.heldNames(slot))
+    const claims = {
+      settled: formatRanges(settled),
+      arriving: formatRanges(arriving),
+      leaving,
+      ...(held.length > 0 && { held }),
+    }
     return { claims, total, keys: keys.flat() }
   }
 }

@@ -107,13 +107,15 @@ export class Gathering {
     const { topology } = this.around.map
     const slots = [...this.open.keys()].sort((a, b) => a - b)
     const subqueries: Subquery[] = []
+    const held = this.found.flatMap(({ claims }) => claims?.held ?? [])
+    const query = { ...this.query, ...(held.length > 0 && { held }) }
     for (const [node, all] of Map.groupBy(
       slots,
       slot => this.open.get(slot)!.target ?? topology.owner(slot),
     )) {
       const ranges = (isBegun: boolean): string =>
         formatRanges(all.filter(slot => this.open.get(slot)!.isBegun === isBegun))
-      const ask = { ...this.query, fresh: ranges(false), begun: ranges(true), isFirst: false }
+      const ask = { ...query, fresh: ranges(false), begun: ranges(true), isFirst: false }
       if (node === null) throw new SearchError(`CLUSTERDOWN Hash slot ${all[0]} is not served`)
       subqueries.push({ node, ask, outcome: null })
     }

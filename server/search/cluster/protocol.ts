@@ -48,6 +48,8 @@ const ask = record({
   begun: text,
   /** No document can have come from another node, so rows may be reduced to groups. */
   isFirst: flag,
+  /** Keys for which the source of their slot has answered. A copy from a failed MIGRATE must not match. */
+  held: optional(texts),
 })
 export interface Ask extends Infer<typeof ask> {}
 
@@ -59,6 +61,8 @@ const claims = record({
   arriving: text,
   /** Slots of which keys may have left, each with the node that has got them. */
   leaving: pairsOf(count, word),
+  /** The keys of those slots that have not left, although that node may have a copy. */
+  held: optional(texts),
 })
 export interface Claims extends Infer<typeof claims> {}
 

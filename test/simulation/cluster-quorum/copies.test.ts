@@ -98,6 +98,34 @@ test('a key that is deleted after a failed MIGRATE stays deleted, also after a f
   expect(await valuesAfterFix()).toEqual(['new', '$-1', 'old', '$-1', 'old'])
 })
 
+test('a deletion before or after the move is called off outlasts that', async () => {
+  const { it, migrate, valuesAfterFix } = start()
+  it.openSlot()
+  migrate('COPY KEYS', 'deleted', 'failed')
+  it.ask(it.a[0], `DEL ${keyOf('deleted')}`)
+  for (const end of [it.a[0], it.b[0]]) it.demand(end, `CLUSTER SETSLOT ${SLOT} STABLE`)
+  it.ask(it.a[0], `DEL ${keyOf('failed')}`)
+  it.world.run(500)
+  it.openSlot()
+  expect(await valuesAfterFix()).toEqual(['old', '$-1', 'old', '$-1', 'old'])
+})
+
+test('a search does not find the copy that a failed MIGRATE has left', () => {
+  const { it, migrate } = start()
+  it.demand(it.a[0], 'FT.CREATE colours SCHEMA colour TAG')
+  const names = ['painted', 'gone', 'away']
+  for (const name of names) it.ask(it.a[0], `HSET ${keyOf(name)} colour red`)
+  it.openSlot()
+  migrate('COPY KEYS', 'painted', 'gone')
+  migrate('KEYS', 'away')
+  it.ask(it.a[0], `HSET ${keyOf('painted')} colour blue`)
+  it.ask(it.a[0], `DEL ${keyOf('gone')}`)
+  for (const node of [it.a[0], it.b[0]])
+    expect(it.ask(node, 'FT.SEARCH colours @colour:{red} NOCONTENT')).toBe(
+      `*2\r\n:1\r\n$7\r\n${keyOf('away')}`,
+    )
+})
+
 test('a late copy overwrites no write at the target, also after a failover there', async () => {
   const { atTarget, it, migrate, valuesAfterFix } = start()
   it.openSlot()
