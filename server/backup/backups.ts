@@ -10,7 +10,8 @@
  * - A *folder* is the directory of one shard in the store.
  * - With `backup-to local` the store is each server's own disk, so every server is an archiver (`copies.ts`).
  *
- * This file is what every server does ten times a second. `marker.ts` has the part of the primary.
+ * This file is what every server does ten times a second. `marker.ts` has the part of the primary, and
+ * `restorable.ts` works out how far the history reaches.
  */
 
 import type { Files } from '../../shared/ports/files.ts'
@@ -30,13 +31,14 @@ import { BufferBound } from './buffer-bound.ts'
 import { HeldLog } from './held-log.ts'
 import { FolderChoice } from './identity.ts'
 import { Lane } from './lane.ts'
+import { uploadLast } from './last-upload.ts'
 import { isUnsharded, shardOf, suffixOf, UNSHARDED } from './layout.ts'
 import { type LocalBackups, Marker, type MarkerParts } from './marker.ts'
 import { Misses } from './misses.ts'
 import { OwnDisk } from './own-disk.ts'
-import { demandedMs, ownRetention } from './reach.ts'
 import { peersIn, recordJoin } from './registration.ts'
 import { isExactCopy, isFitToArchive, Reporter } from './reporter.ts'
+import { Restorable } from './restorable.ts'
 import { claimant } from './slot-claim.ts'
 import { removeScratchFiles, SnapshotFile } from './snapshot-file.ts'
 import { Spool } from './spool.ts'
@@ -46,9 +48,6 @@ import { Troubles } from './troubles.ts'
 
 /** The time between two marks while there are writes. */
 const MARK_MS = 100
-/** How long a shutdown waits for the last mark to be committed, and then to be stored. */
-const COMMIT_WAIT_MS = 300
-const SHUTDOWN_WAIT_MS = 2000
 
 export interface BackupsParts extends Omit<MarkerParts, 'held' | 'folderChoice'> {
   readonly background: Background
@@ -79,9 +78,7 @@ export class Backups implements LocalBackups {
   private readonly reporter: Reporter
   private readonly marker: Marker
   private readonly troubles: Troubles
-  /** The store has all writes up to this wall-clock time; 0 if we know of no such time. */
-  private restorableMs = 0
-  private lastClockMs = 0
+  private readonly restorable: Restorable
   private readonly buffer: BufferBound
   private readonly bridge = new Bridge()
   /** A shutdown has made its last upload, so no archiver may start again. */
@@ -111,6 +108,7 @@ export class Backups implements LocalBackups {
     }
     if (cluster !== null) cluster.state.myself.backupSuffix = this.parts.folderChoice.suffix
     this.marker = new Marker(this.parts, this)
+    this.restorable = new Restorable(server, turns, this.held, this.marker)
     this.troubles = new Troubles(server.logger)
     this.name = server.runId.slice(0, 8)
     this.files = files
@@ -164,24 +162,10 @@ export class Backups implements LocalBackups {
   }
 
   status(): BackupStatus {
-    this.followClock()
-    const { location, restorableMs, server } = this
+    this.restorable.followClock()
+    const { archived, location, restedMs, server } = this
     const { gaps, lastGapMs, ofHistory, problem, upkeep } = this.troubles
-    const retentionMs = 1000 * ownRetention(server.store)
-    const shard = {
-      archiver: this.marker.appointment.replica?.name ?? null,
-      restorableMs,
-      ageMs: Math.max(
-        0,
-        this.nowMs - (restorableMs || (this.marker.tenure?.sinceMs ?? (this.restedMs || server.startedAt))),
-      ),
-      timeline:
-        (this.archived !== null && this.held.markAfter(this.archived - 1)?.timeline) || this.copiedTimeline,
-      snapshotMs: this.progress?.snapshotMs ?? 0,
-      windowMs: upkeep.fromMs === 0 ? null : Math.max(0, this.nowMs - upkeep.fromMs),
-      retentionMs,
-      isShort: upkeep.cutMs > Math.max(0, this.nowMs - demandedMs(server.store)),
-    }
+    const snapshotMs = this.progress?.snapshotMs ?? 0
     const leads = !this.parts.replication.isReplica() && !server.loading && this.shard !== undefined
     return {
       location,
@@ -195,23 +179,13 @@ export class Backups implements LocalBackups {
       isArchiving: this.archiver !== null,
       heldBytes: this.held.bytes,
       spooledBytes: this.held.spool.diskBytes,
-      shard: leads ? shard : null,
+      shard: leads ? this.restorable.status({ archived, snapshotMs, upkeep, restedMs }) : null,
     }
   }
 
   /** A replica has reported on its archiving. */
   private hear(peer: ReplicaPeer, text: string): void {
     this.marker[this.isLocal ? 'copies' : 'appointment'].hear(peer, text, this.parts.turns.nowMs())
-  }
-
-  /** The time of the last mark that a replica has in its own history, or 0. */
-  private get copiedMs(): number {
-    return Math.max(0, ...this.marker.copies.times(this.parts.turns.nowMs()))
-  }
-
-  private get copiedTimeline(): string | null {
-    const { tenure } = this.marker
-    return tenure !== null && this.copiedMs > tenure.sinceMs ? tenure.timeline : null
   }
 
   noteFlush(db: number, keys: number): number {
@@ -238,22 +212,12 @@ export class Backups implements LocalBackups {
 
   readonly shutdownStep: ShutdownStep = ({ now }) => this.finish(now)
 
-  /** At a shutdown: logs a last mark and uploads the log up to it, unless that fails or takes too long. */
+  /** The tick logs a last mark. */
   private *finish(isUrgent: boolean): Task<boolean> {
-    const { turns } = this.parts
-    turns.outsideScript(this.tick)
+    this.parts.turns.outsideScript(this.tick)
     const { archiver } = this
-    if (archiver !== null && !isUrgent && this.server.busy === null) {
-      const safeUntil = (): number => this.held.safeUntil(this.server.confirmation.commit.offset)
-      const { offset } = this.held.last!
-      yield* turns.until(() => safeUntil() >= offset, turns.nowMs() + COMMIT_WAIT_MS)
-      const end = safeUntil()
-      archiver.isHurried = true
-      archiver.tick()
-      const isOver = (): boolean =>
-        archiver !== this.archiver || archiver.uploaded >= end || archiver.problem !== ''
-      yield* turns.until(isOver, turns.nowMs() + SHUTDOWN_WAIT_MS)
-    }
+    if (archiver !== null && !isUrgent && this.server.busy === null)
+      yield* uploadLast(this.parts, archiver, () => archiver !== this.archiver)
     this.isClosed = true
     this.relieve()
     return true
@@ -261,18 +225,6 @@ export class Backups implements LocalBackups {
 
   private get nowMs(): number {
     return Math.floor(this.server.keyspace.state.now)
-  }
-
-  /**
-   * If the clock was set back, this moves our times back with it. Otherwise they would lie in the future, and
-   * claim that the store has writes which are yet to be made.
-   */
-  private followClock(): void {
-    const backMs = this.lastClockMs - this.nowMs
-    this.lastClockMs = this.nowMs
-    if (backMs <= 0) return
-    this.restorableMs = Math.max(0, this.restorableMs - backMs)
-    this.held.setClockBack(backMs)
   }
 
   /** The name of this shard's folder in the store; undefined in a cluster until the shard has had slots. */
@@ -291,7 +243,7 @@ export class Backups implements LocalBackups {
       this.disk.tick(!isOwnInUse ? 'none' : this.parts.file.isInUse ? 'snapshot' : 'log')
     this.reviewMisses()
     if (this.location === '') return
-    this.followClock()
+    this.restorable.followClock()
     this.parts.folderChoice.renew()
     if (server.divergence.command !== null) return this.forget()
     if (this.shard === undefined && this.held.last !== undefined) this.leaveShard()
@@ -381,7 +333,6 @@ export class Backups implements LocalBackups {
    * reports.
    */
   private observe(): void {
-    const { held } = this
     const worker = this.archiver ?? this.marker.appointment.report
     if (worker !== null && worker.uploaded >= 0) {
       const hasAdvanced = (worker.progress?.offset ?? 0) > (this.progress?.offset ?? 0)
@@ -390,14 +341,7 @@ export class Backups implements LocalBackups {
       if (worker.problem !== '' || hasAdvanced) this.troubles.complain(worker.problem)
       if (worker.upkeep.fromMs > 0 || worker.upkeep.problem !== '') this.troubles.noteUpkeep(worker.upkeep)
     } else if (this.parts.replication.isReplica()) this.troubles.problem = ''
-    const { copiedMs } = this
-    const isCopied = copiedMs > 0 && copiedMs === held.last?.timeMs && held.isMarked
-    this.restorableMs = Math.max(this.restorableMs, isCopied ? this.nowMs : Math.min(copiedMs, this.nowMs))
-    if (this.archived === null) return
-    const next = held.markAfter(this.archived)
-    if (next !== undefined)
-      this.restorableMs = Math.max(this.restorableMs, held.markAfter(this.archived - 1)!.localMs)
-    else this.restorableMs = held.isMarked ? this.nowMs : Math.max(this.restorableMs, held.last!.localMs)
+    this.restorable.advance(this.archived)
   }
 
   /** The offset from which this server could go on archiving without a new snapshot. */
@@ -482,7 +426,7 @@ export class Backups implements LocalBackups {
     this.held.clear()
     this.bridge.close()
     this.progress = null
-    this.restorableMs = 0
+    this.restorable.forget()
     this.troubles.history = 'unknown'
   }
 }
