@@ -65,6 +65,8 @@ export type CommandFlag =
   | 'touches_arbitrary_keys'
   /** Our own, and not in COMMAND INFO: its reply shows data, although Redis does not call it `readonly`. */
   | 'shows_data'
+  /** Our own too: it takes keys to another server, and changes no value. */
+  | 'moves_keys'
 
 /**
  * Positions of keys: they begin at an index or after a keyword, followed by a range or a counted list; or the

@@ -37,6 +37,7 @@ export const flagBit: Record<CommandFlag, number> = {
   may_replicate: 1 << 22,
   touches_arbitrary_keys: 1 << 23,
   shows_data: 1 << 24,
+  moves_keys: 1 << 25,
 }
 
 /** The flags of commands that may read data. Those that run scripts have `no_mandatory_keys`. */

@@ -95,7 +95,7 @@ export class SlotRouter implements Router {
     const importing =
       target === undefined && topology.importing.has(slot) && (mayRead || topology.myself.isPrimary)
     // MIGRATE moves what is here, and can move keys back.
-    if ((importing || target !== undefined) && entry.name === 'migrate') return null
+    if ((importing || target !== undefined) && (entry.flags & flagBit.moves_keys) !== 0) return null
     const holder = topology.strayHolders.get(slot)?.find(node => node.shardId !== target?.shardId)
     if (here && client.db !== 0 && !channels) {
       // Scripts use keys that they do not name, so a database is served only while it is whole.

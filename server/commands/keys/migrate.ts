@@ -27,7 +27,7 @@ export const migrate = command<NodeContext>({
     '[COPY@3.0.0] [REPLACE@3.0.0] ' +
     'authentication=[[AUTH password@4.0.7]|[username_password=AUTH2 (username password)@6.0.0]] ' +
     '[KEYS key#1@3.0.6...]',
-  flags: ['write', 'movablekeys'],
+  flags: ['write', 'movablekeys', 'moves_keys'],
   categories: ['@keyspace', '@dangerous'],
   tips: ['nondeterministic_output'],
   history: [

@@ -155,9 +155,9 @@ export class Checks {
   }
 
   /** No import is filling this server, or the command writes nothing, or only moves keys between shards. */
-  importing(client: Client, { name }: CommandEntry, flags: number): string | null {
-    if (this.soleWriter.name === null || !writes(flags) || (flags & flagBit.asking) !== 0) return null
-    return name === 'migrate' ? null : this.soleWriter.refusal(client)
+  importing(client: Client, flags: number): string | null {
+    if (this.soleWriter.name === null || !writes(flags)) return null
+    return (flags & (flagBit.asking | flagBit.moves_keys)) !== 0 ? null : this.soleWriter.refusal(client)
   }
 
   /** A RESP2 connection with subscriptions may run only commands about subscriptions. */

@@ -183,7 +183,7 @@ export class Gates {
     if (pauses) return 'postpone'
     const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
     if (withoutQuorum !== null) return withoutQuorum
-    const duringImport = checks.importing(client, entry, flags)
+    const duringImport = checks.importing(client, flags)
     if (duringImport !== null) return { error: duringImport }
     if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name))
       return this.server.heapRoom.queues(client) ? 'queue' : { error: HEAP_FULL }

@@ -92,7 +92,7 @@ export class ScriptChecks {
         : (this.checks.noWrites() ??
           this.admission.diskError() ??
           this.checks.noReplicas() ??
-          this.checks.importing(client, entry, flags))
+          this.checks.importing(client, flags))
       if (refusal !== null) return `-${refusal}`
     }
     const full = terms.full && !terms.allowsOom && !terms.wrote && (flags & flagBit.denyoom) !== 0
