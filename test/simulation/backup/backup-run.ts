@@ -1,5 +1,5 @@
 /*
- * The part of a run in which the servers archive to a store that fails at times.
+ * The part of a run in which the servers archive to a store that fails at times, or to their own disks.
  * Afterwards random moments are restored, and compared with what the clients were told.
  */
 
@@ -7,6 +7,7 @@ import { Mistake } from '../../../cli/core/errors/mistake.ts'
 import { LATEST } from '../../../cli/core/flags/times.ts'
 import { Owners } from '../../../cli/jobs/backups/owners.ts'
 import { ShardHistory } from '../../../cli/jobs/backups/shard-history.ts'
+import { LOCAL } from '../../../server/config/directives/backup.ts'
 import { listAt, stringAt } from '../checkers/data.ts'
 import { count, type Tally } from '../checkers/excuses.ts'
 import { describe } from '../checkers/operation.ts'
@@ -16,6 +17,7 @@ import { type QuorumPlan, quorumPlanOf } from '../quorum/plan.ts'
 import type { Ending, Hooks } from '../scenarios/run.ts'
 import { EPOCH_MS } from '../world/host.ts'
 import { SeededRandom } from '../world/random.ts'
+import { VirtualStore } from '../world/store.ts'
 import { restored } from './restored.ts'
 
 const MOMENTS = 6
@@ -40,7 +42,9 @@ export type BackupPlan = (QuorumPlan | ShardPlan) & {
 export function backupPlanOf(seed: number): BackupPlan {
   const random = new SeededRandom(seed ^ 0x5bd1e995)
   const plan = seed % 2 === 0 ? shardPlanOf(seed) : quorumPlanOf(seed)
-  const more = ['backup-to s3://bucket', `backup-snapshot-interval ${random.pick(['1s', '1h'])}`]
+  const keepsNoFiles = ['appendonly no', 'save ""'].every(line => plan.setup.directives.includes(line))
+  const to = seed % 8 < 4 || keepsNoFiles ? 's3://bucket' : 'auto'
+  const more = [`backup-to ${to}`, `backup-snapshot-interval ${random.pick(['1s', '1h'])}`]
   // Mostly the first snapshot is in the store when the faults begin.
   const calmMs = random.pick([0, 1200, 1200])
   return {
@@ -97,6 +101,14 @@ function settled(ending: Ending): Ending {
   return { ...ending, lists }
 }
 
+/** The servers' own histories as one, as the tools read them. */
+function allDisks(servers: Ending['servers']): VirtualStore {
+  const { random, time } = servers[0].world
+  const all = new VirtualStore(time, random)
+  for (const { history } of servers) for (const [name, bytes] of history.objects) all.objects.set(name, bytes)
+  return all
+}
+
 async function judge(
   ending: Ending,
   moments: number,
@@ -113,10 +125,11 @@ async function judge(
     (server.node.backups.status().shard?.restorableMs ?? Infinity) > EPOCH_MS + leadOf(server) + endMs
   world.runUntil(() => servers.every(isArchived), CATCH_UP_MAX_MS)
   const primaries = servers.filter(({ node }) => !node.replication.isReplica())
-  const { folder } = primaries[0].node.backups.status()
+  const { folder, location } = primaries[0].node.backups.status()
+  const store = (location === LOCAL ? allDisks(servers) : world.store).forTools
   // After a jump of a clock the store alone cannot tell the latest timeline. The tool asks the primaries.
   const heads = moments > 0 ? [] : primaries.flatMap(({ node }) => node.backups.status().shard ?? [])
-  const latest = await restored(world, LATEST, { folder, heads }).catch(error =>
+  const latest = await restored(world, LATEST, { folder, heads, store }).catch(error =>
     demand(false, 'backup', () => `the latest moment: ${error.stack}`),
   )
   const clocks = primaries.map(leadOf)
@@ -133,9 +146,9 @@ async function judge(
       'backup',
       () => `the latest moment has ${list} as ${listAt(latest, list)}, not ${final}`,
     )
-  const own = (await Owners.of(world.store.forTools)).withFolder(folder)
+  const own = (await Owners.of(store)).withFolder(folder)
   const surveys = await Promise.all(
-    (await ShardHistory.allIn(world.store.forTools, own?.folders)).map(each => each.survey()),
+    (await ShardHistory.allIn(store, own?.folders)).map(each => each.survey()),
   )
   for (const { damage } of surveys) demand(damage.length === 0, 'backup', () => damage[0])
   // The history has what the operator has given up.
@@ -148,7 +161,7 @@ async function judge(
   const listed = times.filter(isListed)
   for (let n = 0; n < moments; n++) {
     const atMs = random.pick((n > 0 || moments === 1) && listed.length > 0 ? listed : times)
-    const result = await restored(world, atMs, { folder }).catch(error => {
+    const result = await restored(world, atMs, { folder, store }).catch(error => {
       demand(
         error instanceof Mistake && !isListed(atMs),
         'backup',

@@ -15,10 +15,18 @@ import type { World } from '../world/world.ts'
 export async function restored(
   world: World,
   atMs = LATEST,
-  { beforeFlush = false, isPartial = false, timeline = '', folder = '', db = undefined, heads = [] } = {},
+  {
+    beforeFlush = false,
+    isPartial = false,
+    timeline = '',
+    folder = '',
+    db = undefined,
+    heads = [],
+    store = world.store.forTools,
+  } = {},
 ) {
-  const own = (await Owners.of(world.store.forTools)).withFolder(folder)
-  const histories = await ShardHistory.allIn(world.store.forTools, own?.folders)
+  const own = (await Owners.of(store)).withFolder(folder)
+  const histories = await ShardHistory.allIn(store, own?.folders)
   if (timeline) await histories[0].prefer(timeline, EPOCH_MS + atMs)
   for (const head of heads) for (const each of histories) await each.prefer(head.timeline, head.restorableMs)
   const untilMs = EPOCH_MS + Math.floor(atMs)
