@@ -219,6 +219,7 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
   )
   const points: Point[] = []
   const warnings: string[] = []
+  const lacks: string[] = []
   const writer = beginRdb(options.sink)
   let metadata: Entry[] | undefined
   let keys = 0
@@ -238,9 +239,7 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
     isEmpty &&= server.keyspace.keys() === 0
     if (point.isCurrent) continue
     if (askedMs !== LATEST && !options.isPartial) throw outsideHistory(askedMs, point)
-    warnings.push(
-      `The keys${point.history.ofShard} are older: its history ends at ${timeText(point.timeMs)}.`,
-    )
+    lacks.push(`The keys${point.history.ofShard} are older: its history ends at ${timeText(point.timeMs)}`)
   }
   if (metadata === undefined) throw all[0]!.damage
   if (merge.unseen.length > 0) await addArrivals(merge, points, options)
@@ -248,7 +247,7 @@ async function rebuildCluster({ askedMs, points: all, flush }: Moment, options: 
   const lack = `No shard has a backup of the slots ${slotsText(missing)} at that moment`
   if (missing.length > 0 && !options.isPartial)
     throw new Mistake(`${lack}; choose another with --at, or go without them with --partial.`)
-  const lacks = missing.length > 0 ? [lack] : []
+  if (missing.length > 0) lacks.push(lack)
   if (moving.length > 0)
     warnings.push(
       `The slots ${slotsText(moving)} were moving; their keys may be as of ${timeText(horizonMs)}.`,

@@ -114,7 +114,7 @@ test.each(['archives', 'dies'])(
     world.run(3000)
     const result = await firstMoment(scene, movedMs)
     expect(stringAt(result, KEY)).toBe(fate === 'archives' ? '1' : '')
-    if (fate === 'dies') expect(result.warnings.join()).toContain(`Keys that had left the slots ${SLOT}`)
+    if (fate === 'dies') expect(result.lacks.join()).toContain(`Keys that had left the slots ${SLOT}`)
   },
 )
 
@@ -162,7 +162,7 @@ test('a shard whose history has ended, or is gone, is named', { tags: 'release' 
   world.run(1500)
   world.store.faultFor = host => (host === b[0].host ? 'down' : null)
   world.run(26_000)
-  expect(await restored(world)).toMatchObject({ keys: 2, warnings: [expect.stringContaining('are older')] })
+  expect(await restored(world)).toMatchObject({ keys: 2, lacks: [expect.stringContaining('are older')] })
   await expect(restored(world, world.time.now)).rejects.toThrow('is outside the history of the shard')
   for (const name of world.store.names(b[0].node.cluster.state.myself.shardId))
     world.store.objects.delete(name)
