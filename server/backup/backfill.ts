@@ -1,7 +1,7 @@
 /**
  * The log that a restart has kept from the store: the last second before a crash, and what precedes the first
- * mark afterwards. The append only file still has it. So an archiver that begins a history first archives that
- * log, and the new history joins the former one.
+ * mark afterwards. The append only file still has it. So an archiver that begins a history first archives
+ * that log, and the new history joins the former one.
  */
 import { latin1 } from '../../shared/bytes/text.ts'
 import { withView } from '../../shared/bytes/view.ts'

@@ -116,8 +116,9 @@ async function whyRefused(
 }
 
 /**
- * Returns how many were created, and adds to `refusals`. An index that the target has stays as it is. This comes before the keys,
- * which an index with SKIPINITIALSCAN would otherwise leave out; a refusal does not stop those.
+ * Returns how many were created, and adds to `refusals`. An index that the target has stays as it is. This
+ * comes before the keys, which an index with SKIPINITIALSCAN would otherwise leave out; a refusal does not
+ * stop those.
  * @param sessions to each shard that was just flushed: the others hear of that later, and would then drop
  * an index that only they have been given
  */

@@ -12,8 +12,8 @@
  *
  * A key that a client deletes at the source may have a copy at the target, from a MIGRATE that has failed. So
  * the source keeps a *tombstone*: it goes on answering for that key and lists it, and MIGRATE sends it as a
- * deletion. With or without a sync set, the source has this note for each key that clients write, and for each
- * that a MIGRATE has left behind. It stays when the move is called off, since the copy does too:
+ * deletion. With or without a sync set, the source has this note for each key that clients write, and for
+ * each that a MIGRATE has left behind. It stays when the move is called off, since the copy does too:
  *
  *   <slot> <digest> name   The key's name. The note is a tombstone while the key does not exist.
  */

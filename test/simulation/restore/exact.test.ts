@@ -196,10 +196,12 @@ test('a key that is deleted while the undo is under way stays deleted', async ()
 })
 
 test('without --merge too, a deletion counts, also one from before a restart', async () => {
-  const { trio, world, servers, send, keys, restore } = scene()
+  const { trio, world, servers, send, keys, restore } = scene('quorum-writes receipt')
   send('MSET before old after old kept old', 'FLUSHALL', 'DEL before')
   world.run(1500)
   trio.restart(servers[0])
+  trio.watch()
+  trio.leader()
   world.run(3000)
   send('DEL after')
   expect(await restore('--before-flush')).toMatchObject({ code: 0 })
