@@ -8,11 +8,11 @@ import { PRIVATE } from '../core/local/edit-config.ts'
 import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
 import { spelled } from '../core/output/hints.ts'
 
-/** Up to release 0.7, `up` wrote `receipt` unasked. With this file, that mode is the user's choice. */
+/** Up to release 0.7, `up` wrote `receipt` unasked, or `no` for a cache. With this file, the user has chosen. */
 const CHOSEN = 'flags/mode-chosen'
 
-export function hasFormerDefault(dataDirectory: string): boolean {
-  return keptMode(dataDirectory) === 'receipt' && !existsSync(join(dataDirectory, CHOSEN))
+export function hasFormerDefault(dataDirectory: string, isCache: boolean): boolean {
+  return keptMode(dataDirectory) === (isCache ? 'no' : 'receipt') && !existsSync(join(dataDirectory, CHOSEN))
 }
 
 export function noteModeChosen(dataDirectory: string): void {

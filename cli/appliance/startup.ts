@@ -49,6 +49,8 @@ interface Wishes {
   readonly words: Words
   readonly quorumWrites?: string | undefined
   readonly acceptLoss?: boolean
+  /** Its servers found a new sync set by themselves. */
+  readonly cache: boolean
   /** The servers are meant to come back without their keys, so that is no loss to ask or tell about. */
   readonly startsEmpty: boolean
   /** The cluster is yet to get the number of shards in `settings`. */
@@ -190,7 +192,7 @@ export class Startup {
     // A cluster would take a node that is down for one that has lost its files.
     if (plan.shards > 0 && this.absent.size === 0) {
       const isWhole = await this.operate(op => startCluster(op, plan, acceptsLoss, this.supervisor.tell))
-      if (!isWhole) throw new Halted('A sync set has stopped.')
+      if (!isWhole && !this.wishes.cache) throw new Halted('A sync set has stopped.')
     }
     for (const node of plan.nodes) if (node.kind === 'sentinel') this.start(node)
     await this.settle()
@@ -248,7 +250,7 @@ export class Startup {
     const states = syncSets.map(set => set?.state)
     // A node that is down may have the latest data.
     const isHalted = states.includes('halted') && mayAct && hasOwnPrimary(observer.siteRole) && !ofOthers
-    this.haltedLooks = isHalted && this.hadSet ? this.haltedLooks + 1 : 0
+    this.haltedLooks = isHalted && this.hadSet && !this.wishes.cache ? this.haltedLooks + 1 : 0
     this.losses = describeLosses(syncSets)
     this.mode = [...new Set(syncSets.map(set => set?.mode ?? 'no'))].join(' and ')
     if (!deployment.isCluster) {

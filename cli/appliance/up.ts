@@ -95,7 +95,7 @@ export async function up(given: Given, words: Words): Promise<void> {
     throw new Mistake(await (await import('./move-offer.ts')).offerMove(settings, given))
   const cache = wantsCache(given, dataDirectory, settings, words)
   const model = modelOf(given, dataDirectory, settings.shards)
-  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? (cache ? 'no' : 'durable')
+  const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? 'durable'
   if (!QUORUM_MODES.some(known => known === mode)) {
     throw new Mistake(`${setting(words, 'quorumWrites', mode)} is not one of ${QUORUM_MODES.join(', ')}.`)
   }
@@ -146,12 +146,13 @@ export async function up(given: Given, words: Words): Promise<void> {
     plan.shards > 0 ? `${count(plan.shards, 'shard')} of three servers` : 'three servers and three sentinels'
   console.log(`Starting ${what} ...`)
   const flagged = last.repeats('quorum-writes') ? undefined : given.quorumWrites
-  const isUnchosen = !last.knows('quorum-writes') && hasFormerDefault(dataDirectory)
+  const isUnchosen = !last.knows('quorum-writes') && hasFormerDefault(dataDirectory, cache)
   const quorumWrites = flagged ?? (isUnchosen ? 'durable' : undefined)
   const startsEmpty = cache || storeStartsEmpty(plan, print)
   const startup = new Startup(supervisor, {
     ...given,
     quorumWrites,
+    cache,
     startsEmpty,
     resizes,
     settings,
@@ -343,6 +344,7 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
   if (holdsCache(plan)) {
     const { setup } = new StoredSetup([new Access(plan.nodes[0]!)])
     print('', ...describeCache(setup.shown('maxmemory'), setup.text('maxmemory-policy')))
+    if (startup.mode === 'no') console.log(describeMode(startup.mode, words))
   } else console.log(`\n${siteRole === null ? describeMode(startup.mode, words) : spelled(standing)}`)
   if (startup.takesWrites && new Access(plan.nodes[0]!).value('backup-to') !== '')
     console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))

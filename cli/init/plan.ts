@@ -87,7 +87,7 @@ export interface Plan {
  */
 export function planOf(flags: InitFlags, nodes?: readonly Place[]): Plan {
   const { shards = 0, tls = false, name = masterName, cache = false, program = 'holdfast' } = flags
-  const { quorumWrites = cache ? 'no' : 'durable' } = flags
+  const { quorumWrites = 'durable' } = flags
   const conflict = cache ? cacheConflict(flags) : undefined
   if (conflict !== undefined) throw new Mistake(conflict)
   const hosts = readHosts(flags.hosts)

@@ -66,7 +66,7 @@ export interface ApplianceOptions {
   sentinelPassword?: string | undefined
   /**
    * With `receipt`, `durable` or `fsync` no failover loses an acknowledged write; a majority of the servers
-   * must run. It needs two replicas or more. Default: `durable`, but `no` for a cache or fewer replicas.
+   * must run. It needs two replicas or more. Default: `durable`, but `no` with fewer replicas.
    */
   quorumWrites?: 'no' | 'optional' | 'receipt' | 'durable' | 'fsync' | undefined
   /** A cache, as with `holdfast up --cache`: it evicts at 256mb, has no data files, and restarts empty. */

@@ -16,8 +16,8 @@ export function passwordOr(given: string | undefined, usual = randomPassword()):
   return (given ?? (process.env.HOLDFAST_PASSWORD === '' ? '' : usual)) || undefined
 }
 
-function modeOf({ cache, quorumWrites, replicas = REPLICAS }: api.ApplianceOptions): string {
-  return quorumWrites ?? (cache || replicas < REPLICAS ? 'no' : 'durable')
+function modeOf({ quorumWrites, replicas = REPLICAS }: api.ApplianceOptions): string {
+  return quorumWrites ?? (replicas < REPLICAS ? 'no' : 'durable')
 }
 
 export function hasQuorumWrites(options: api.ApplianceOptions): boolean {

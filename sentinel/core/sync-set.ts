@@ -47,7 +47,8 @@ export function quorumReport(
 /**
  * A founder reports its new set and goes down for good. The other members have not heard of that set, and we
  * would wait for them to elect a leader. So we drop the report when half of its members have since said that
- * they have no set. One that has lost its disk cannot say so: it has a new ID.
+ * they have no set. One that has lost its disk cannot say so: it has a new ID. Only a cache gives up a set
+ * for such servers, and then any that is not a member counts.
  */
 export function forgetAbandonedSets(master: Master): void {
   const servers = serversOf(master)
@@ -55,8 +56,10 @@ export function forgetAbandonedSets(master: Master): void {
     const { quorum } = server
     if (!quorum?.members.length || !server.sdown || hasCurrentInfo(server)) continue
     const since = Math.max(server.sdownSince, server.infoRefresh)
-    const free = servers.filter(each => hasCurrentInfo(each) && each.infoRefresh > since && !hasSet(each))
-    const outside = quorum.members.filter(id => free.some(({ memberId }) => memberId === id))
+    const outside = servers.filter(each => {
+      if (!hasCurrentInfo(each) || each.infoRefresh <= since) return false
+      return quorum.members.includes(each.memberId) ? !hasSet(each) : each.deployment?.isCache
+    })
     if (2 * outside.length >= quorum.members.length)
       server.quorum = { ...quorum, state: 'forming', generation: 0, members: [], unledSince: 0 }
   }

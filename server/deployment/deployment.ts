@@ -20,9 +20,18 @@ import { nameOf } from '../peers/address.ts'
 import { isPaired, isPassive } from '../quorum/core/site-state.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import type { Roster } from '../quorum/roster.ts'
-import { governs, type Member, sameAddress } from '../quorum/sync-set.ts'
+import { type Member, sameAddress } from '../quorum/sync-set.ts'
 import type { ReplicaPeer } from '../replication/replica-peer.ts'
-import { flawOf, hasMajority, obstacleToSet, refuseChange, refuseFounding, tracked } from './changes.ts'
+import { Cache } from './cache.ts'
+import {
+  flawOf,
+  hasMajority,
+  isAmong,
+  obstacleToSet,
+  refuseChange,
+  refuseFounding,
+  tracked,
+} from './changes.ts'
 import { Introductions } from './introductions.ts'
 import { memberIdOf, type Present, presentAt } from './presence.ts'
 import { Removal } from './removal.ts'
@@ -38,13 +47,12 @@ const PAIRED = 'it is one of two sites. If this one has lost its data, promote t
 const REMOVED =
   'this server was removed from its deployment, which has another primary. Stop it, or bring it back with ' +
   '"holdfast members add"'
-const NO_CACHE =
-  'cache-mode gives up data that the quorum writes of this server promise to keep. Remove cache-mode, or ' +
-  'start the cache in a new directory with quorum-writes no.'
 
 export class Deployment implements Roster {
   readonly introductions: Introductions
   readonly removal: Removal
+  /** Null in a store. */
+  readonly cache: Cache | null
   /** The one that this server announces; '' for none. */
   readonly machine: string
   private readonly announcedZone: string
@@ -78,6 +86,7 @@ export class Deployment implements Roster {
     quorum.founding.roster = this
     this.introductions = new Introductions(quorum, this)
     this.removal = new Removal(quorum, this)
+    this.cache = store.bool('cache-mode') ? new Cache(quorum) : null
     replication.wiring.introducer = this.introductions
     server.authority.exclusion = () => this.exclusion()
     metadata.listen('deployment', () => {
@@ -99,9 +108,7 @@ export class Deployment implements Roster {
 
   /** After the state file is read. Returns null, or why the server must not start. */
   load(): string | null {
-    const { kept, quorum, server } = this
-    const hasQuorum = governs(quorum.memberState.set) || server.settings.quorumWrites !== 'no'
-    if (hasQuorum && server.store.bool('cache-mode')) return NO_CACHE
+    const { kept } = this
     this.voters = votersIn(kept)
     if (kept === null || kept.id === this.id) return null
     if (this.id !== '') {
@@ -201,6 +208,7 @@ export class Deployment implements Roster {
       this.isRemoved = !this.isRemoved
       if (this.isRemoved) server.logger.warning(`Deployment: ${REMOVED}.`)
     }
+    this.cache?.review()
     if (!replication.isReplica()) this.maintain()
     if (this.loggedBy?.history !== replication.history.id)
       this.loggedBy = { history: replication.history.id, offset: server.replicationLog.end }
@@ -237,15 +245,11 @@ export class Deployment implements Roster {
   /** On a primary: logs a record that the data lacks, and keeps the servers' entries current. */
   private maintain(): void {
     const { record, server } = this
-    if (
-      record === null ||
-      !server.authority.leads ||
-      !server.authority.may('append') ||
-      mayBeReplaced(server)
-    )
-      return
+    if (record === null || !server.authority.may('append') || mayBeReplaced(server)) return
+    const refounds = this.cache?.isFounder && hasMajority(tracked(record, this.present), this.present)
+    if (!server.authority.leads && !refounds) return
     if (record !== this.logged) return this.log(record)
-    const next = this.isConfirmed ? tracked(record, this.present) : record
+    const next = this.isConfirmed || refounds ? tracked(record, this.present) : record
     // A replica may announce any text as its address.
     if (next !== record && readRecord(JSON.stringify(next)) !== null)
       this.log({ ...next, version: record.version + 1 })
@@ -281,7 +285,7 @@ export class Deployment implements Roster {
   /** DEPLOYMENT RECALL. The server is then like one that has restarted with its state file and no data. */
   recall(record: DeploymentRecord): string | null {
     const { quorum, record: own, server } = this
-    if (!server.store.bool('cache-mode') || server.inCluster || quorum.governs)
+    if (this.cache === null || server.inCluster || quorum.governs)
       return 'ERR only a cache with sentinels goes on without its data'
     const error = this.errorIn(record)
     if (error !== null || (own !== null && !isLater(record, own))) return error
@@ -325,6 +329,10 @@ export class Deployment implements Roster {
     })
   }
 
+  isLeftOut(voter: Member): boolean {
+    return this.cache !== null && !isAmong(this.present, voter)
+  }
+
   get hasFoundedData(): boolean {
     const { divergence, skippedKeys } = this.server
     const { site } = this.quorum.memberState
@@ -345,7 +353,9 @@ export class Deployment implements Roster {
 
   obstacle(): string | null {
     if (isPaired(this.quorum.memberState.site)) return PAIRED
-    return this.record === null ? NO_RECORD : obstacleToSet(this.record, this.present)
+    const { cache, present, record } = this
+    if (record === null) return NO_RECORD
+    return cache === null ? obstacleToSet(record, present) : cache.obstacle(record, present)
   }
 
   isStranger({ deploymentId }: ReplicaPeer): boolean {

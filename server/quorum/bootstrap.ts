@@ -8,17 +8,22 @@
  * 4. Each voter saves the set when it first hears of it (`Follower.bind`). The leader serves when a majority
  *    has granted it the lease.
  *
+ * A cache needs only most of its voters (server/deployment/cache.ts).
+ *
  * Two servers cannot both found a set that works. A member ID is bound to the first set that it hears of, and
  * a server that has lost its disk has a new ID, so a second set finds no majority among the recorded IDs.
  */
 
+import type { Server } from '../engine/server.ts'
 import type { Event } from './core/events.ts'
 import type { MemberLinks } from './member-links.ts'
 import { readReport } from './messages.ts'
+import type { Roster } from './roster.ts'
 import type { Shard } from './shard.ts'
 import { governs, type Member, type SyncSet } from './sync-set.ts'
 
 interface Founder {
+  readonly server: Pick<Server, 'random'>
   readonly links: MemberLinks
   readonly set: SyncSet | null
   readonly shard: Shard | null
@@ -38,10 +43,15 @@ export class Bootstrap {
    * Once a set exists, even dissolving it takes a majority. So none is founded before all voters have
    * answered.
    */
-  attempt(from: Member, members: readonly Member[]): void {
+  attempt(from: Member, roster: Roster): void {
     if (this.unanswered > 0) return
     const { founder } = this
-    const others = members.filter(({ id }) => id !== from.id)
+    const voters = roster.locatedVoters
+    const others = voters.filter(voter => voter.id !== from.id && !roster.isLeftOut(voter))
+    // One that is left out may have old keys, so it must not become a founder. A made-up ID keeps its place.
+    const members = voters.map(voter =>
+      roster.isLeftOut(voter) ? { ...voter, id: founder.server.random.hex(40) } : voter,
+    )
     let areFree = true
     // A member of a dissolved set may return and call. So the generation must be later than any voter has
     // had.

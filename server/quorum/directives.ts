@@ -31,8 +31,6 @@ function prepare(quorum: Quorum, changed: readonly string[]): Prepared | Objecti
   if (mode === 'fsync' && !server.store.bool('appendonly')) {
     return { reason: "'quorum-writes fsync' needs 'appendonly yes'" }
   }
-  if (mode !== 'no' && server.store.bool('cache-mode'))
-    return { reason: 'a cache has no quorum writes, which would stop it after a loss' }
   if (!changed.includes('quorum-writes') || replication.isReplica()) return {}
   const name = 'quorum-writes'
   // The state shows the end of the lease only at the next tick.

@@ -13,6 +13,8 @@ export interface Roster {
   readonly locatedVoters: readonly Member[]
   /** Whether the data is undamaged, and has at least the log entry that founded the deployment. */
   readonly hasFoundedData: boolean
+  /** Whether a first set does without that voter, as that of a cache does if the voter is absent. */
+  isLeftOut(voter: Member): boolean
   /** A leader of our deployment has called this server, which has no sync set. */
   calledBy(leader: Member): void
   /** Why the voters cannot become a sync set now, or null. */
@@ -29,6 +31,7 @@ export const NO_ROSTER: Roster = {
   voters: null,
   locatedVoters: [],
   hasFoundedData: false,
+  isLeftOut: () => false,
   calledBy() {},
   obstacle: () => null,
   mayLead: () => true,

@@ -9,7 +9,7 @@ export const CACHE_LINES: readonly (readonly [name: string, value: string])[] = 
   ['maxmemory-policy', 'allkeys-lru'],
 ]
 
-/** Without quorum writes, the primaries of the other shards elect a successor. */
+/** When a shard has lost its sync set, the primaries of the other shards elect a successor. */
 const SHARDS_MIN = 3
 
 interface Shape {
@@ -20,10 +20,9 @@ interface Shape {
 }
 
 /** Why such a deployment cannot be a cache, or undefined. */
-export function cacheConflict({ quorumWrites = 'no', shards = 0, standbyOf }: Shape): string | undefined {
+export function cacheConflict({ quorumWrites, shards = 0, standbyOf }: Shape): string | undefined {
   if (standbyOf !== undefined) return 'A cache cannot be a standby; give the other site a cache of its own.'
-  if (quorumWrites !== 'no')
-    return 'A cache has no quorum writes, which would stop it after a loss; leave that setting out.'
+  if (quorumWrites === 'fsync') return 'A cache has no data files, which the mode fsync needs.'
   if (shards > 0 && shards < SHARDS_MIN)
     return `A cache needs ${SHARDS_MIN} shards or more to fail over; without shards it has sentinels.`
   return undefined
@@ -32,7 +31,7 @@ export function cacheConflict({ quorumWrites = 'no', shards = 0, standbyOf }: Sh
 export function describeCache(limit: string, policy: string): string[] {
   return [
     `This is a cache: each server holds ${limit} (--maxmemory), and then evicts keys by ${policy}.`,
-    'It has no data files and no undo. A failover may lose the last writes, and if all copies are lost or',
-    'stopped, it comes back empty by itself. Keep nothing in it that you cannot make again.',
+    'It has no data files and no undo. If most of its servers stop, it comes back empty by itself.',
+    'Keep nothing in it that you cannot make again.',
   ]
 }

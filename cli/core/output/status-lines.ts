@@ -30,15 +30,28 @@ export function proxyCells({ address, state, drained, version = '' }: MemberRow)
 }
 
 export function describeCacheMode(servers: readonly ServerRow[]): string[] {
-  return servers.some(({ cache }) => cache)
-    ? ['a cache: it evicts keys, and comes back empty if all copies are lost']
+  return isCache(servers)
+    ? ['a cache: it evicts keys, and begins empty when most servers have lost theirs']
     : []
 }
 
-export function describeMode(set: SyncSetSummary | null, isKnown = true): string[] {
+function isCache(servers: readonly ServerRow[]): boolean {
+  return servers.some(({ cache }) => cache)
+}
+
+export function describeMode(
+  set: SyncSetSummary | null,
+  servers: readonly ServerRow[],
+  isKnown = true,
+): string[] {
   if (!isKnown) return ['quorum writes unknown: the servers that would tell could not be asked']
-  if (set === null)
-    return ['quorum writes off: replication is asynchronous, and a failover may lose the last writes']
+  if (set === null) {
+    const off = 'quorum writes off: replication is asynchronous, and a failover may lose the last writes'
+    const stale = spelled(
+      'it may also bring back deleted keys; "holdfast quorum-writes durable" prevents that',
+    )
+    return isCache(servers) ? [off, stale] : [off]
+  }
   const { mode, state, members, needed, generation, epoch, commitOffset, leaseMs, waitMs } = set
   const facts = [
     state,
@@ -51,7 +64,7 @@ export function describeMode(set: SyncSetSummary | null, isKnown = true): string
   const listed = members.map(member => `${member.address} ${member.state}`).join(', ')
   return [
     first,
-    ...describeSafety(set),
+    ...(isCache(servers) ? [] : describeSafety(set)),
     `sync set (generation ${generation}, epoch ${epoch}, a write needs ${needed}): ${listed}`,
   ]
 }

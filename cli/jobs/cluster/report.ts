@@ -94,10 +94,15 @@ export function describeCluster({ shards, problems }: ClusterReport, more: reado
     ...shards.flatMap(({ slots, slotCount, primary, replicas, quorumWrites, quorumWritesKnown }) => [
       `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
       ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
-      ...(isOff ? [] : describeMode(quorumWrites, quorumWritesKnown).map(line => `    ${line}`)),
+      ...(isOff ? [] : describeMode(quorumWrites, [primary], quorumWritesKnown).map(line => `    ${line}`)),
       ...describeBackup(primary.backup).map(line => `    ${line}`),
     ]),
-    ...(isOff ? describeMode(null).map(line => `  ${line}`) : []),
+    ...(isOff
+      ? describeMode(
+          null,
+          shards.map(({ primary }) => primary),
+        ).map(line => `  ${line}`)
+      : []),
     ...describeCacheMode(shards.map(({ primary }) => primary)).map(line => `  ${line}`),
     ...more,
     ...describeProblems(problems),

@@ -162,7 +162,7 @@ function linesOf({ error, deployments, cluster, proxy, lacksPassword }: Status):
 function describe(judged: Judged): string[] {
   const { name, primary, replicas, sentinels, quorum, problems, site } = judged
   const ofPrimary = [
-    ...describeMode(judged.quorumWrites, judged.quorumWritesKnown),
+    ...describeMode(judged.quorumWrites, [primary, ...judged.replicas], judged.quorumWritesKnown),
     ...describeCacheMode([primary, ...judged.replicas]),
     ...describeBackup(primary.backup),
   ]

@@ -11,8 +11,8 @@
 {{- if $wasCache }}{{ include "holdfast.refuse" "cache: this release is a cache, and stays one. Add --set cache=true, or install the store as another release" }}{{ end -}}
 {{- else if and $running (not $wasCache) -}}
 {{- include "holdfast.refuse" "cache: this release is a store, whose keys a cache would lose. Install the cache as another release" -}}
-{{- else if not (has (.Values.server.quorumWrites | default "no") (list "no" "auto")) -}}
-{{- include "holdfast.refuse" "cache: a cache has no quorum writes, which would stop it after a loss. Leave out server.quorumWrites" -}}
+{{- else if eq (toString .Values.server.quorumWrites) "fsync" -}}
+{{- include "holdfast.refuse" "cache: a cache has no data files, which the mode fsync needs. Leave out server.quorumWrites" -}}
 {{- else if .Values.backup.to -}}
 {{- include "holdfast.refuse" "cache: a cache has no backups. Leave out backup.to" -}}
 {{- end -}}

@@ -1,7 +1,6 @@
 {{- /* The mode of quorum writes; empty if they are off. In YAML, no without quotes is false. */ -}}
 {{- define "holdfast.quorumWrites" -}}
 {{- $mode := .Values.server.quorumWrites | default "no" -}}
-{{- if .Values.cache }}{{ $mode = "no" }}{{ end -}}
 {{- $advice := "" -}}
 {{- if eq $mode "auto" -}}
 {{- $isOn := and (include "holdfast.mayBeNew" .) (not (include "holdfast.againstQuorum" .)) -}}
@@ -36,7 +35,7 @@ server.podDisruptionBudget.maxUnavailable: without {{ int $away }} of {{ $count 
 {{- $conflict := include "holdfast.quorumConflict" (dict "server" .Values.server "mode" "durable") -}}
 {{- if $conflict -}}
 {{- $conflict -}}
-{{- else if not (and .Values.server.persistence.enabled .Values.server.persistence.appendonly) -}}
+{{- else if not (or .Values.cache (and .Values.server.persistence.enabled .Values.server.persistence.appendonly)) -}}
 server.persistence: without an append only file on a volume, the loss of most pods would stop quorum writes until you accept it
 {{- end -}}
 {{- end -}}

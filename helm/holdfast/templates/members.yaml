@@ -2,7 +2,7 @@
 {{- define "holdfast.wish" -}}
 {{- $values := .Values -}}
 {{- $given := dict -}}
-{{- if or $values.cache (ne (toString $values.server.quorumWrites) "auto") }}{{ $_ := include "holdfast.quorumWrites" . | default "no" | set $given "quorumWrites" }}{{ end -}}
+{{- if ne (toString $values.server.quorumWrites) "auto" }}{{ $_ := include "holdfast.quorumWrites" . | default "no" | set $given "quorumWrites" }}{{ end -}}
 {{- with include "holdfast.sharedConfig" . }}{{ $_ := set $given "sharedConfig" . }}{{ end -}}
 {{- if kindIs "bool" $values.proxy.enabled }}{{ $_ := set $given "proxy" $values.proxy.enabled }}{{ end -}}
 {{- $evicted := ternary (list "sentinel" "proxy") (list "server" "sentinel" "proxy") (or (eq $values.server.updateStrategy "OnDelete") (eq (int $values.server.replicas) 1)) -}}

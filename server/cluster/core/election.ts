@@ -95,11 +95,13 @@ function causeOf({ myself, manual, options, isOrphaned, facts: { syncSet } }: Cl
 
 /**
  * Whether this replica is no member, and its shard may have a sync set. If it has not heard its primary, the
- * other replicas tell; and an empty one that waits to become a member has nothing to offer anyway.
+ * other replicas tell; and an empty one that waits to become a member has nothing to offer anyway. In a
+ * cache only the members that answer count, and they leave a set that cannot go on.
  */
-export function isOutsideSyncSet({ myself, facts }: ClusterState): boolean {
+export function isOutsideSyncSet({ myself, facts, options }: ClusterState): boolean {
   const primary = myself.primary!
   if (facts.syncSet.governs) return false
+  if (options.isCache) return [primary, ...primary.replicas].some(node => node.hasSyncSet && !node.isFailing)
   if (primary.claim !== null) return primary.hasSyncSet
   return primary.replicas.some(node => node.hasSyncSet) || (facts.syncSet.keepsShard && facts.keys() === 0)
 }
@@ -218,7 +220,11 @@ function denialOf(state: ClusterState, link: Link, candidate: GossipNode, reques
   if (primary === null || primary.id !== request.primary) return "I don't know its master"
   if (!primary.has(NodeFlag.fail) && (request.messageFlags & MessageFlag.forceAck) === 0)
     return 'its master is up'
-  if (primary.hasSyncSet && ((request.holdfastFlags ?? 0) & HoldfastFlag.member) === 0)
+  if (
+    primary.hasSyncSet &&
+    !state.options.isCache &&
+    ((request.holdfastFlags ?? 0) & HoldfastFlag.member) === 0
+  )
     return 'it is not in the sync set of its shard'
   const { vote } = primary
   // The winner is silent while its claim is being saved, and a second winner would lose its first writes.

@@ -18,6 +18,8 @@ export interface Options {
   readonly noFailover: boolean
   readonly standing: Standing
   readonly fastFailover: boolean
+  /** `cache-mode`: a shard that has lost its sync set goes on without it. */
+  readonly isCache: boolean
   /** Whether the bus has TLS. */
   readonly tls: boolean
   readonly announced: Announced

@@ -43,21 +43,13 @@ export function reset(ctx: NodeContext, args: Args, cluster: Cluster): void {
 
 /** Makes a change after which this node is a primary. A replica loses its data. */
 function leave(ctx: NodeContext, cluster: Cluster, ...request: Request): void {
-  const { reply, server } = ctx
+  const { reply } = ctx
   const wasReplica = cluster.topology.myself.isReplica
   const refusal = cluster.request(...request)
   if (refusal !== null) return reply.error(refusal)
   if (wasReplica) {
-    const { keyspace } = server
-    const { replication } = ctx.node
-    replication.promote()
-    server.dirty += keyspace.keys() + 1
-    keyspace.state.events.asOneFlush(() => keyspace.flushAll())
-    // FLUSHALL may have been renamed, so it is not logged: a new history begins, with a new append only file.
-    replication.primary.dropAll()
-    replication.history.renew()
-    server.replicationLog.reset(0)
-    ctx.node.persistence.replaced('CLUSTER RESET')
+    ctx.node.replication.promote()
+    ctx.node.replication.beginEmpty('CLUSTER RESET')
   }
   ctx.node.slotMigrations!.leaveShard()
   replyWhenSaved(ctx, cluster)

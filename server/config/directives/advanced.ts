@@ -215,7 +215,7 @@ export const holdfast = [
     kind: bool(),
     default: 'no',
     flags: ['immutable'],
-    about: 'the data is [a cache](cache.md): after any loss the deployment goes on with what is left',
+    about: 'the data is [a cache](cache.md): after a loss the deployment goes on by itself, empty if need be',
   }),
   directive({
     name: 'cache-first-shards',

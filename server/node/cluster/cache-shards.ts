@@ -8,10 +8,15 @@ import { readRecord } from '../../../shared/replication/deployment.ts'
 import type { Options } from '../../cluster/core/options.ts'
 import type { ClusterState } from '../../cluster/core/state.ts'
 import { isIpv4, isIpv6 } from '../../cluster/names.ts'
+import { isAmong, tracked } from '../../deployment/changes.ts'
 import type { Deployment } from '../../deployment/deployment.ts'
 
 /** A tool that is forming the shard has this long to record it in its own way. */
 const UNRECORDED_MS = 5000
+/** With `cache-first-shards` no tool does, and only the slower replica is waited for. */
+const GATHERING_MS = 1000
+/** A record with fewer was made while a node was down. Other changes are for `holdfast cluster`. */
+const SHARD_NODES = 3
 
 /**
  * The nodes.conf that `cache-first-shards` stands for; '' unless that lists this node. The IDs follow from
@@ -47,19 +52,35 @@ export function firstNodesFile(store: ConfigStore, { announced, tls }: Options):
   return lines.join('\n')
 }
 
-/** For the cron. A primary without a record makes one when all the replicas that the bus knows follow it. */
-export function keepRecorded(deployment: Deployment, state: Readonly<ClusterState>): () => void {
+/**
+ * For the cron. A primary without a record makes one when most nodes of its shard follow it, and lists the
+ * others when they come.
+ */
+export function keepRecorded(
+  store: ConfigStore,
+  deployment: Deployment,
+  state: Readonly<ClusterState>,
+): () => void {
+  const waitMs = store.text('cache-first-shards') === '' ? UNRECORDED_MS : GATHERING_MS
   let dueAt = Number.POSITIVE_INFINITY
   return () => {
     const { myself, now } = state
-    const lacks = deployment.id !== '' && deployment.record === null && myself.isVoter
-    dueAt = lacks ? Math.min(dueAt, now + UNRECORDED_MS) : Number.POSITIVE_INFINITY
-    if (now < dueAt || myself.ip === '' || deployment.present.length <= myself.replicas.length) return
-    const members = deployment.present.map(
-      ({ id, host, port }) => ({ kind: 'server', role: 'voter', id, host: host || myself.ip, port }) as const,
-    )
+    if (deployment.id === '' || !myself.isVoter || myself.ip === '') {
+      dueAt = Number.POSITIVE_INFINITY
+      return
+    }
+    const { id, present, record: last } = deployment
+    const listed = last === null ? [] : tracked(last, present).members
+    const added = present
+      .filter(node => listed.length < SHARD_NODES && !isAmong(listed, node))
+      .map(({ id, host, port }) => ({ kind: 'server', role: 'voter', id, host: host || myself.ip, port }))
+    dueAt = added.length > 0 ? Math.min(dueAt, now + waitMs) : Number.POSITIVE_INFINITY
+    const nodes = 1 + state.peers().filter(node => node.shardId === myself.shardId).length
+    if (now < dueAt || 2 * present.length <= nodes) return
+    const { generation, version } = last ?? { generation: 1, version: 0 }
+    const next = { ...last, id, generation, version: version + 1, members: [...listed, ...added] }
     // A replica may announce any text as its address.
-    const record = readRecord(JSON.stringify({ id: deployment.id, generation: 1, version: 1, members }))
-    if (record !== null) deployment.found(record)
+    const record = readRecord(JSON.stringify(next))
+    if (record !== null) deployment[last === null ? 'found' : 'change'](record)
   }
 }

@@ -87,7 +87,11 @@ export class ClusterMode implements BusPort {
     this.ports = ports
     this.router = router
     this.deployment = parts.deployment
-    this.standing = () => standingIn(parts.deployment.record, parts.quorum.memberId)
+    // The record does not know the new ID of a cache's node that has left its sync set.
+    this.standing = () =>
+      parts.deployment.cache !== null && parts.quorum.state === 'pending'
+        ? 'voter'
+        : standingIn(parts.deployment.record, parts.quorum.memberId)
     this.port = busPortOf(store)
     this.file = new ClusterConfigFile(server, ports.files)
     this.shard = new ShardQuorum(engine, parts.quorum, turns)
@@ -117,7 +121,7 @@ export class ClusterMode implements BusPort {
       return leave(options, abandoned)
     }
     if (store.bool('cache-mode')) {
-      const review = keepRecorded(parts.deployment, cluster.state)
+      const review = keepRecorded(store, parts.deployment, cluster.state)
       parts.cron.listeners.push(() => server.busy === null && !server.loading && review())
     }
     server.onResetStats.push(() => cluster.bus.resetStats())

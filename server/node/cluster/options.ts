@@ -53,6 +53,7 @@ export function optionsOf(store: ConfigStore, busPort: number, standing: Standin
     noFailover: store.bool('cluster-replica-no-failover') || standing === 'learner',
     standing,
     fastFailover: store.bool('cluster-fast-failover'),
+    isCache: store.bool('cache-mode'),
     tls: store.bool('tls-cluster'),
     announced: {
       ip: store.text('cluster-announce-ip'),

@@ -37,7 +37,9 @@ export async function startUp(cli: string, ...flags: string[]): Promise<Deployme
   const first = await freePorts(nodes + 1)
   const sentinels = shards > 0 ? [] : ['--sentinel-port', first + 3]
   const ports = ['--port', first, ...sentinels, '--proxy-port', first + nodes].map(String)
-  const child = spawn(node, [cli, 'up', '--data', data, '--no-password', ...ports, ...flags])
+  // Unlike --no-password, this works with every commit.
+  const env = { ...process.env, HOLDFAST_PASSWORD: '' }
+  const child = spawn(node, [cli, 'up', '--data', data, ...ports, ...flags], { env })
   let said = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', chunk => (said += chunk))
   const destroy = () => {

@@ -21,7 +21,7 @@ test('up --cache returns by itself when all servers have lost their directories,
   await stop()
   expect(found('**/{*.rdb,appendonlydir,backups}')).toEqual([])
   expect(await mistake('up', '--data', 'cache', '--quorum-writes', 'fsync')).toContain(
-    'A cache has no quorum',
+    'A cache has no data files',
   )
 })
 
@@ -32,14 +32,10 @@ test('a store without files starts again after a stop, and is not made a cache',
   expect(said.out + said.err).not.toMatch(/\blost\b|keeps a history/)
 })
 
-test.each([{}, { shards: 3, replicas: 1 }])(
-  'the library has the switch: %o',
-  { tags: 'release' },
-  async shape => {
-    const appliance = await startAppliance({ ...shape, cache: true, config: { 'warm-up': false } })
-    onTestFinished(() => appliance.stop())
-    await Promise.all(appliance.servers.map(server => server.kill()))
-    await appliance.restart()
-    expect((await holdfast('cli', appliance.servers[0].url, 'info')).out).toContain('deployment_cache:1')
-  },
-)
+test.each([{}, { shards: 3 }])('the library has the switch: %o', { tags: 'release' }, async shape => {
+  const appliance = await startAppliance({ ...shape, cache: true, config: { 'warm-up': false } })
+  onTestFinished(() => appliance.stop())
+  await Promise.all(appliance.servers.map(server => server.kill()))
+  await appliance.restart()
+  expect((await holdfast('cli', appliance.servers[0].url, 'info')).out).toContain('deployment_cache:1')
+})

@@ -480,7 +480,7 @@ test('a cache evicts and has no volumes, and no release changes between a cache 
   tags: 'release',
 }, async () => {
   await install({ cache: true })
-  expect(modes()).toBe('no proxy')
+  expect(modes()).toBe('durable proxy')
   expect(JSON.stringify(api.objects)).toContain('allkeys-lru\\ncache-mode yes\\nappendonly no\\nsave \\"\\"')
   expect(find(api.objects, 'StatefulSet', 'holdfast').spec.volumeClaimTemplates).toBeUndefined()
   expect(serverPod().spec.containers[0].env).toContainEqual({ name: 'HOLDFAST_EPHEMERAL', value: 'yes' })

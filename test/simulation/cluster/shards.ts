@@ -267,7 +267,8 @@ export class Shards {
       if (failing !== undefined) return `${server.host} suspects ${failing.ip}`
       const primary = servers.find(each => idOf(each) === topology.myself.primary?.id)
       if (replication.isReplica() !== (primary !== undefined)) return `${server.host} is not in its role`
-      if (primary !== undefined && (!replication.linkUp() || replication.link.host !== primary.host)) {
+      const followed = this.world.network.names.get(replication.link.host) ?? replication.link.host
+      if (primary !== undefined && (!replication.linkUp() || followed !== primary.host)) {
         return `${server.host} does not have the stream of ${primary.host}`
       }
     }
