@@ -97,9 +97,12 @@ export function spansZones(set: SyncSet): boolean {
   )
 }
 
+/** Each write asks for this. */
+const spanning = new WeakMap<SyncSet, boolean>()
+
 /** Whether a write counts only where it is synced. */
 export function needsSync(set: SyncSet): boolean {
-  return set.mode === 'fsync' || (set.mode === 'durable' && !spansZones(set))
+  return set.mode === 'fsync' || (set.mode === 'durable' && !spanning.getOrInsertComputed(set, spansZones))
 }
 
 const descending = new Float64Array(MEMBERS_MAX)

@@ -34,8 +34,6 @@ export class Leader {
   hadLease = false
   /** The version in effect. A later one takes effect when saving it has ended. */
   set: SyncSet
-  /** Of that version; each write asks for it. */
-  private needsSync: boolean
   private isAnnounced = false
   private awaitsDisk = false
   private readonly ctx: Context
@@ -74,7 +72,6 @@ export class Leader {
     this.outdated = outdated
     this.since = ctx.now
     this.set = ctx.state.set!
-    this.needsSync = needsSync(this.set)
     this.epochHistory = durability.epochHistory
     // A logs a write in epoch 2 and dies. B logs another at that offset in epoch 3, and dies too. A is
     // elected again and copies its write to a majority. If that committed it, B could still win with its
@@ -290,7 +287,7 @@ export class Leader {
   /** The offset that a server has confirmed as safely as the mode demands, or -1. */
   readonly confirmedBy = (id: string): number => {
     const { ctx, durability } = this
-    const needed = this.needsSync && !this.isExcused(id) ? Level.synced : Level.memory
+    const needed = needsSync(this.set) && !this.isExcused(id) ? Level.synced : Level.memory
     if (id === ctx.state.id) return durability.level >= needed ? durability.confirm(this.term) : -1
     const { confirmed, level } = this.contact(id)
     return level >= needed ? confirmed : -1
@@ -435,7 +432,6 @@ export class Leader {
   /** We have saved a new version of the set. It takes effect, and the members get it with a heartbeat. */
   spread(set: SyncSet): void {
     this.set = set
-    this.needsSync = needsSync(set)
     this.sendHeartbeats(true)
     this.renew()
     if (!this.over) this.advance()
