@@ -216,6 +216,7 @@ function createMaster(
     sentinels: new Map(),
     nonce: '',
     nonceSince: 0,
+    overheard: new Set(),
     unproven: '',
     unprovenSince: 0,
     deploymentId: '',

@@ -266,6 +266,8 @@ export interface Master {
   /** The nonce of our challenges (proof.ts), '' before the first one, and when it was made. */
   nonce: string
   nonceSince: number
+  /** Unknown senders whose hellos a server has carried, by run ID and address. */
+  overheard: Set<string>
   /** The run ID of a sender of hellos that has not proven itself, '' for none; when it was first heard. */
   unproven: string
   unprovenSince: number

@@ -1,6 +1,6 @@
 /**
  * A sentinel without a password lets everybody in, but it may hold the passwords of servers and peers. Then a
- * client on another machine may not decide where those are sent, unless it shows that it knows them.
+ * client on another machine may only find the servers and act as a peer, unless it shows that it knows them.
  *
  * Departs from Redis, where such a client is an administrator.
  */
@@ -8,13 +8,21 @@ import { CERTIFICATE, proofOf } from '../../shared/acl/log-in.ts'
 import { hashOf, sameHash } from '../../shared/acl/user.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Client } from '../../shared/client/client.ts'
-import { isLocal } from '../../shared/client/local.ts'
-import type { CommandEntry } from '../../shared/command/entry.ts'
+import { CONTROL_PLANE, isLocal } from '../../shared/client/local.ts'
+import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
+import { sameAddress, serversOf } from '../core/state.ts'
+import type { Instance } from '../core/types.ts'
 import type { SentinelContext } from './context.ts'
 
-/** These name addresses, change logins, or would let the client make itself a user with a password. */
-const GUARDED = /^(sentinel\|(relocate|monitor|remove|set|config)|acl\|(setuser|deluser|load))$/
+/** Of the commands with the flag `admin`, those that clients, peers and proxies send without a password. */
+const OPEN = new Set(
+  [
+    ...['masters', 'primaries', 'master', 'primary', 'slaves', 'replicas', 'sentinels', 'myid', 'ckquorum'],
+    ...['get-master-addr-by-name', 'get-primary-addr-by-name', 'deployment', 'proxies', 'proxy'],
+    ...['is-master-down-by-addr', 'is-primary-down-by-addr'],
+  ].map(name => `sentinel|${name}`),
+)
 
 const DENIED =
   'DENIED This sentinel holds passwords and has none of its own, so it takes this command only from its ' +
@@ -23,7 +31,9 @@ const DENIED =
 
 /** Whether the client is on another machine, and has shown no password that counts. */
 export function isStranger({ host, sentinel: { state } }: SentinelContext, client: Client): boolean {
-  if (isLocal(client) || host.users.get(client.user)?.noPassword === false) return false
+  // The control plane has demanded its token.
+  if (isLocal(client) || client.laddr === CONTROL_PLANE) return false
+  if (host.users.get(client.user)?.noPassword === false) return false
   const secrets = [state.sentinelPass, ...state.masters.values().map(({ authPass }) => authPass ?? '')]
   const held = secrets.filter(secret => secret !== '')
   const proof = proofOf(client)
@@ -35,11 +45,25 @@ export function isStranger({ host, sentinel: { state } }: SentinelContext, clien
 export function refuseStranger(
   ctx: SentinelContext,
   client: Client,
-  { name }: CommandEntry,
+  { name, flags, run }: CommandEntry,
   args: Args,
 ): string | null {
-  if (!GUARDED.test(name) || !isStranger(ctx, client)) return null
-  const showsNoSecret =
-    name === 'sentinel|config' && args.argc > 2 && args.is(2, 'GET') && !ctx.sentinel.state.sentinelPass
-  return showsNoSecret ? null : DENIED
+  if ((flags & flagBit.admin) === 0 || run === null || OPEN.has(name) || !isStranger(ctx, client)) return null
+  return args.argc > 2 && isExcepted(ctx, client, name, args) ? null : DENIED
+}
+
+/** A primary that stops asks for a failover, and peers exchange the journal. Neither need know auth-pass. */
+function isExcepted(
+  { sentinel: { state } }: SentinelContext,
+  client: Client,
+  name: string,
+  args: Args,
+): boolean {
+  if (name === 'sentinel|config') return args.is(2, 'GET') && !state.sentinelPass
+  const master = state.masters.get(args.text(2))
+  if (master === undefined) return false
+  const ip = client.addr.replace(/^\[?(?:::ffff:)?(.*?)\]?:\d+$/, '$1')
+  const isThere = ({ host }: Instance): boolean => sameAddress(state, host, 0, ip, 0)
+  if (name === 'sentinel|failover') return serversOf(master).some(isThere)
+  return name === 'sentinel|journal' && master.sentinels.values().some(isThere)
 }

@@ -39,7 +39,8 @@ export abstract class Questioner {
 
   abstract close(): void
 
-  private async insist<T>(words: readonly (string | Buffer)[]): Promise<T | Declined> {
+  /** Like `request`, but shows such a sentinel the proofs. */
+  async insist<T>(words: readonly (string | Buffer)[]): Promise<T | Declined> {
     let reply = await this.request<T>(words)
     for (const password of this.proofs) {
       if (!wantsProof(reply)) break

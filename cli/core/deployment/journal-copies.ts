@@ -35,7 +35,7 @@ export class Copy {
     else if (this.failure !== null && !/BUSY|MASTERDOWN|TRYAGAIN/.test(this.failure.message))
       throw this.failure
     const { where } = this.session
-    const reply = await this.session.request<string | null>([...this.command, this.digest])
+    const reply = await this.session.insist<string | null>([...this.command, this.digest])
     if (reply === null) return []
     if (reply instanceof Declined) {
       if (/^ERR unknown/i.test(reply.text))

@@ -43,12 +43,17 @@ export function followPeer(step: Step, master: Master, peer: Instance): void {
   if (findReplica(step.state, master, host, port)?.deployment?.isStranger) return askServers(step, master)
   // We were away while every server was replaced by one at a new address. None that we know is left to bear
   // the hello out, so when all of them are down, the word of a peer that has logged in is enough.
-  const isOnlyWitness = !peer.helloOfStranger && serversOf(master).every(({ sdown }) => sdown)
-  if (isOfTheSet(step, master, host, port) || isOnlyWitness) {
+  const isOnlyWitness = serversOf(master).every(({ sdown }) => sdown)
+  const isBelieved = peer.helloOfStranger
+    ? isInCharge(step, master, host, port)
+    : isOnlyWitness || isOfTheSet(step, master, host, port)
+  if (isBelieved) {
     adopt(step, master, peer, host, port, epoch)
     return
   }
   askServers(step, master)
+  // The servers' next INFO will tell.
+  if (isOfTheSet(step, master, host, port)) return
   const named = JSON.stringify(addressKey(host.slice(0, 200), port))
   const why = `no server of '${master.name}' that we know follows it`
   step.warnRarely('unknown primary', `A sentinel names ${named} as the primary, but ${why}`)
@@ -94,6 +99,15 @@ function isOfTheSet(step: Step, master: Master, host: string, port: number): boo
   return serversOf(master).some(server => {
     return sameAddress(step.state, server.host, server.port, host, port) || follows(step, server, host, port)
   })
+}
+
+/** Whether it is the primary already, by our view or by the servers'. A stranger must cause no failover. */
+function isInCharge(step: Step, master: Master, host: string, port: number): boolean {
+  return (
+    sameAddress(step.state, master.primary.host, master.primary.port, host, port) ||
+    serversOf(master).some(server => follows(step, server, host, port)) ||
+    hasTakenOver(step, master, host, port)
+  )
 }
 
 function follows(step: Step, server: Instance, host: string, port: number): boolean {

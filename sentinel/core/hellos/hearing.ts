@@ -3,6 +3,8 @@
  *
  * - On our own port it comes from a client with a sentinel's rights; in a proof (proof.ts), from a holder of
  *   one of our passwords. Such a hello adds or moves its sender, raises the epoch, brings a configuration.
+ * - A stranger (engine/strangers.ts) on our port may be a peer without a password, or anybody. It is added or
+ *   moved only if a server has carried its hello too, because proxies log in to our peers.
  * - On a server's channel it is hearsay, because a redis-server lets applications publish there. It makes us
  *   ask for a proof, and its configuration counts only if the servers show that failover (configuration.ts).
  *
@@ -34,6 +36,7 @@ import { answerChallenge, CHALLENGE, challenge, PROOF, provenHello } from './pro
 /** No set has held this many more elections than we know of, and epochs end at 2^53. */
 const EPOCH_STEP_MAX = 2 ** 40
 const MESSAGE_MAX = 4096
+const OVERHEARD_MAX = 256
 /** A sender that stays unproven for this long is named in the log, ms. */
 const UNPROVEN_MS = 10_000
 
@@ -50,6 +53,8 @@ export function hearOnPort(step: Step, text: string, anonymous: boolean, ofStran
     step.warnRarely('anonymous hello', `${senderOf(hello)} is not added: ${why}`)
     return
   }
+  if (ofStranger && knownPeer(step, master, hello) === undefined && !master.overheard.has(nameOf(hello)))
+    return
   if (badge !== null) return hearBadge(step, master, ofStranger ? { ...badge, record: null } : badge, true)
   if (!admits(step, master, hello)) return
   const peer = believe(step, master, hello, ofStranger)
@@ -126,7 +131,7 @@ function believe(step: Step, master: Master, hello: Hello, ofStranger = false): 
 function consider(step: Step, master: Master, server: Instance, hello: Hello): void {
   const peer = knownPeer(step, master, hello)
   if (peer === undefined) noteUnproven(step, master, hello)
-  else if (greetsUs(step, peer) || !hasNews(step, master, hello)) return
+  else if ((greetsUs(step, peer) && !peer.helloOfStranger) || !hasNews(step, master, hello)) return
   challenge(step, master, server, hello.runId)
   // A peer that reaches us will tell us itself.
   if (peer !== undefined || ![...master.sentinels.values()].some(each => greetsUs(step, each))) {
@@ -145,8 +150,10 @@ function hasNews({ state }: Step, { configEpoch, primary }: Master, hello: Hello
   return hello.configEpoch === configEpoch && !same
 }
 
-/** Watches one unknown sender at a time, to tell the operator why it is not added. */
+/** Remembers an unknown sender, and watches one at a time, to tell the operator why it is not added. */
 function noteUnproven(step: Step, master: Master, hello: Hello): void {
+  if (master.overheard.size >= OVERHEARD_MAX) master.overheard.clear()
+  master.overheard.add(nameOf(hello))
   const waited = step.now - master.unprovenSince
   if (master.unproven === '' || waited > 2 * UNPROVEN_MS) {
     master.unproven = hello.runId
@@ -155,6 +162,10 @@ function noteUnproven(step: Step, master: Master, hello: Hello): void {
     const why = 'it neither logs in here nor shows that it has our sentinel-pass or auth-pass'
     step.warnRarely('unproven hello', `${senderOf(hello)} is not added: ${why}`)
   }
+}
+
+function nameOf({ runId, host, port }: Hello): string {
+  return `${runId} ${addressKey(host, port)}`
 }
 
 function senderOf({ host, port }: Hello): string {

@@ -43,9 +43,10 @@ export class SentinelLink {
     for (const [at, [user, password]] of logins.entries()) {
       if (password === '') return
       const answer = yield* this.ask(...authRequest(user, password))
-      // A sentinel without a password needs none.
-      if (!(answer instanceof SentinelError) || answer.message.includes('without any password configured'))
-        return
+      if (!(answer instanceof SentinelError)) return
+      // A sentinel without a password obeys whoever knows that of its servers.
+      if (answer.message.includes('without any password configured'))
+        return void (yield* this.ask('AUTH', 'default', logins.at(-1)![1]))
       if (at === logins.length - 1) throw answer
     }
   }

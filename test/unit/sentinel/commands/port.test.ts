@@ -175,12 +175,31 @@ describe('a sentinel without a password that holds auth-pass', () => {
     'SENTINEL SET m quorum 1',
     'SENTINEL CONFIG SET announce-ip 10.0.0.9',
     'ACL SETUSER default >mine',
+    'SENTINEL FAILOVER m',
+    'SENTINEL RESET *',
+    'SENTINEL DEBUG ping-period 1',
+    'SENTINEL SIMULATE-FAILURE crash-after-election',
+    'CLIENT PAUSE 0',
   ])('takes %s only from its machine, or from who knows that password', line => {
     const { from } = scene()
     expect(from('10.0.0.9:1', line)).toMatch(/^-DENIED .* Set requirepass/)
     expect(from('10.0.0.9:1', 'AUTH default guess', line)).toMatch(/^\+OK\r\n-DENIED/)
     expect(from('10.0.0.9:1', 'AUTH default secret', line)).toBe('+OK\r\n+OK\r\n')
     expect(scene().from('127.0.0.1:1', line)).toBe('+OK\r\n')
+  })
+
+  test.each([
+    'SHUTDOWN',
+    'CLIENT KILL TYPE normal',
+    'ACL LIST',
+    'SENTINEL INFO-CACHE',
+    'SENTINEL JOURNAL m x',
+  ])('refuses %s from elsewhere', line => expect(scene().from('10.0.0.9:1', line)).toMatch(/^-DENIED/))
+
+  test('takes a failover from the machine of a server, and a question from any peer', () => {
+    const { from } = scene()
+    expect(from('10.0.0.1:1', 'SENTINEL FAILOVER m')).toBe('+OK\r\n')
+    expect(from('10.0.0.9:1', 'SENTINEL IS-MASTER-DOWN-BY-ADDR 10.0.0.1 6379 1 *')).toBe('+OK\r\n')
   })
 
   test('answers questions of everybody, except for its sentinel-pass', () => {

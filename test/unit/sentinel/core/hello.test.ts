@@ -88,6 +88,23 @@ describe('a hello', () => {
     expect(core.master.primary.host).toBe(host)
   })
 
+  test('of a stranger does not make a replica the primary', () => {
+    const core = new Core()
+    const text = `10.0.2.2,26379,${PEER},1,m,10.0.0.2,6379,1`
+    core.event({ type: 'hello', link: null, text, ofStranger: true })
+    expect(core.master.primary.host).toBe('10.0.0.1')
+  })
+
+  test.each([NEW, PEER])('of a stranger adds or moves a peer only if a server has carried it too', id => {
+    const core = new Core()
+    const text = `10.0.2.9,26379,${id},0,m,10.0.0.1,6379,0`
+    const isKnownAfter = (link: number | null): boolean => {
+      core.event({ type: 'hello', link, text, ofStranger: link === null })
+      return core.master.sentinels.get(id)?.host === '10.0.2.9'
+    }
+    expect([null, core.master.primary.pubsub.id, null].map(isKnownAfter)).toEqual([false, false, true])
+  })
+
   test('whose sender never proves itself is named in the log once', () => {
     const core = new Core()
     const link = core.master.primary.pubsub.id
