@@ -100,7 +100,13 @@ export interface LazyCode {
   debug(): { runDebug: Run }
   fieldsets(): Record<'discard' | 'discardAll' | 'importHash' | 'prepare', Run>
   functions(): Record<
-    'deleteLibrary' | 'flushLibraries' | 'listLibraries' | 'loadLibrary' | 'replyStats' | 'restoreLibraries',
+    | 'deleteLibrary'
+    | 'flushLibraries'
+    | 'listLibraries'
+    | 'loadLibrary'
+    | 'replyDump'
+    | 'replyStats'
+    | 'restoreLibraries',
     Run
   >
   geo(): { runSearch(ctx: NodeContext, args: Args, kind: SearchKind): void }

@@ -8,6 +8,7 @@
  */
 import { featuresOfValue } from '../../../server/rdb/features.ts'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
+import { withOwners } from '../../../server/scripting/functions/owners.ts'
 import { typeOf } from '../../../server/values/type-numbers.ts'
 import { readCertainTarget, readTarget, type Target } from '../../core/connect/target.ts'
 import { locate } from '../../core/deployment/locate.ts'
@@ -85,7 +86,7 @@ async function restoreFrom(origin: Origin, given: RestoreFlags): Promise<number>
     throw new Mistake(`No key of ${file.path} is selected, so nothing was changed.`)
   const metadata = [...contents.metadata, ...(opened.metadata ?? [])]
   const indexes = await chooseIndexes(metadata, scope, all[0]!, flags)
-  const libraries = keepsFunctions(opened, all, flags) ? null : contents.libraries
+  const libraries = keepsFunctions(opened, all, flags) ? null : withOwners(contents.libraries, metadata)
   const hasMore = flags.withUsers || indexes.length + contents.libraries.length > 0
   if (opened.isEmpty && (given.replace || isSelection(flags) || (hasMore && !(isImplied && difference))))
     warn('There were no keys at that moment; "holdfast backups" lists the flushes and the other times.')

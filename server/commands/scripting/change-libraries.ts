@@ -7,7 +7,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { replyAfter } from '../../catalog/forwarding.ts'
 import { logTogether } from '../../catalog/logging.ts'
 import { digestOf, readMetadata } from '../../scripting/functions/library.ts'
-import { ownerOf, setOwner } from '../../scripting/functions/owners.ts'
+import { ownerOf, setOwner, type Unmarked } from '../../scripting/functions/owners.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 /** For a confined user, whose libraries' names are also kept in the metadata. */
@@ -16,7 +16,7 @@ const LONG_NAME = `ERR The name of a library may have at most ${NAME_BYTES_MAX} 
 
 interface LibraryChange {
   /** The libraries that it loads. */
-  readonly codes?: readonly Uint8Array[]
+  readonly codes?: readonly Unmarked[]
   /** Those that it deletes, unless it loads them again. */
   readonly deleted?: Iterable<string>
   /** Whether an administrator leaves a library to its owner if the code is the same, as in a restore. */
@@ -32,7 +32,7 @@ interface LibraryChange {
 /** By name, the digest that a library is to have, or null if it is to go. */
 function wantedBy({ codes = [], deleted = [] }: LibraryChange): Map<string, string | null> {
   const wanted = new Map<string, string | null>([...deleted].map(name => [name, null]))
-  for (const code of codes) {
+  for (const { code } of codes) {
     const head = readMetadata(code)
     if ('name' in head) wanted.set(head.name, digestOf(code))
   }
@@ -51,6 +51,8 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
   const isGranted = (name: string): boolean =>
     selectors?.some(each => each.allowsKeyTo(latin1Bytes(name), 'write')) ?? true
 
+  // Only a user that may load a library for all is believed about its owner.
+  const named = new Map(change.codes?.map(({ code, owner }) => [digestOf(code), owner]))
   // Another user's library may be loaded again as it is. That is no change, so it is not among these.
   const owners = new Map<string, string | null>()
   /** The owner of each library that the user may change, if it may not name all its functions. */
@@ -60,7 +62,7 @@ export function changeLibraries(ctx: NodeContext, args: Args, change: LibraryCha
     const owner = present === undefined ? client.user : ownerOf(metadata, present)
     const isSame = present?.digest === digest
     limitedTo.set(name, isSame ? owner : client.user)
-    if (isGranted(name)) owners.set(name, isSame && change.keepsOwners ? owner : null)
+    if (isGranted(name)) owners.set(name, named.get(digest!) ?? (isSame && change.keepsOwners ? owner : null))
     else if (present === undefined && name.length > NAME_BYTES_MAX) return reply.error(LONG_NAME)
     else if (owner === client.user) owners.set(name, owner)
     else if (!isSame) return reply.error(notOwner(name))

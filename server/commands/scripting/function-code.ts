@@ -2,15 +2,16 @@
 
 import { visibleKeys } from '../../../shared/acl/reach.ts'
 import { matchGlob } from '../../../shared/bytes/glob.ts'
-import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { subcommandSyntax } from '../../../shared/command/help.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../../shared/resp/reply-writer.ts'
 import { triesLaterVersions } from '../../persistence/file-dialect.ts'
-import { portableLibraries, readLibraries } from '../../rdb/function-payload.ts'
+import { dumpLibraries, portableLibraries, readLibraries } from '../../rdb/function-payload.ts'
 import { flagNames } from '../../scripting/flags.ts'
 import type { Policy } from '../../scripting/functions/functions.ts'
 import { type Library, readMetadata } from '../../scripting/functions/library.ts'
+import { marked, ownerOf, unmarked } from '../../scripting/functions/owners.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { changeLibraries } from './change-libraries.ts'
 
@@ -23,11 +24,37 @@ export function loadLibrary(ctx: NodeContext, args: Args): void {
     if (!args.is(i, 'REPLACE')) return reply.error(`ERR Unknown option given: ${args.text(i)}`)
     replace = true
   }
-  const code = args.bytes(args.argc - 1)
+  const given = unmarked(args.bytes(args.argc - 1))
+  const { code } = given
   const head = readMetadata(code)
   if ('error' in head) return reply.error(`ERR ${head.error}`)
   const make = (): string | null => node.scripting.functions.load(code, replace)
-  changeLibraries(ctx, args, { codes: [code], make, result: () => head.name })
+  const logged = (): Args => (given.owner === null ? args : replaced(args, args.argc - 1, code))
+  changeLibraries(ctx, args, { codes: [given], make, logged, result: () => head.name })
+}
+
+function replaced(args: Args, at: number, bytes: Uint8Array): Args {
+  return Args.ofList(Array.from({ length: args.argc }, (_, i) => (i === at ? bytes : args.view(i))))
+}
+
+/** A library's code for the caller. A confined user gets its own as it has loaded it. */
+function exported(ctx: NodeContext, library: Library): Uint8Array {
+  const owner = ownerOf(ctx.server.metadata, library)
+  return marked(library.code, owner === ctx.client.user && visibleKeys(ctx) !== null ? null : owner)
+}
+
+/** A confined user sees another's library only with a right on the key of its name. */
+function visibleLibraries(ctx: NodeContext): Library[] {
+  const sees = visibleKeys(ctx)
+  return [...ctx.node.scripting.functions.libraries.values()].filter(library => {
+    const owner = ownerOf(ctx.server.metadata, library)
+    return sees === null || owner === null || owner === ctx.client.user || sees(latin1Bytes(library.name))
+  })
+}
+
+export function replyDump(ctx: NodeContext): void {
+  const codes = visibleLibraries(ctx).map(each => marked(each.code, ownerOf(ctx.server.metadata, each)))
+  ctx.reply.bulkBytes(dumpLibraries(codes))
 }
 
 export function deleteLibrary(ctx: NodeContext, args: Args): void {
@@ -49,16 +76,17 @@ export function flushLibraries(ctx: NodeContext, args: Args): void {
   })
 }
 
-export function listLibraries({ reply, node }: NodeContext, args: Args): void {
+export function listLibraries(ctx: NodeContext, args: Args): void {
+  const { reply } = ctx
   const options = readListOptions(args)
   if (typeof options === 'string') return reply.error(options)
   const { pattern, withCode } = options
-  const shown = [...node.scripting.functions.libraries.values()].filter(
+  const shown = visibleLibraries(ctx).filter(
     ({ name }) =>
       pattern === null || matchGlob(pattern, 0, pattern.length, latin1Bytes(name), 0, name.length, true),
   )
   reply.array(shown.length)
-  for (const library of shown) replyLibrary(reply, library, withCode)
+  for (const library of shown) replyLibrary(reply, library, withCode ? exported(ctx, library) : null)
 }
 
 export function replyStats(ctx: NodeContext): void {
@@ -101,15 +129,17 @@ export function restoreLibraries(ctx: NodeContext, args: Args): void {
     return reply.error(`ERR Wrong restore policy given, value should be either ${known}.`)
   }
   const { functions } = ctx.node.scripting
-  const codes = readLibraries(args.buf, args.off[2]!, args.len[2]!, triesLaterVersions(ctx.server))
-  if (typeof codes === 'string') return reply.error(`ERR ${codes}`)
-  const words = Array.from({ length: args.argc }, (_, at) => args.text(at))
+  const read = readLibraries(args.buf, args.off[2]!, args.len[2]!, triesLaterVersions(ctx.server))
+  if (typeof read === 'string') return reply.error(`ERR ${read}`)
+  const given = read.map(unmarked)
+  const codes = given.map(({ code }) => code)
+  const isMarked = given.some(({ owner }) => owner !== null)
   changeLibraries(ctx, args, {
-    codes,
+    codes: given,
     keepsOwners: true,
     deleted: policy === 'flush' ? functions.libraries.keys() : [],
     make: () => functions.take(codes, policy),
-    logged: () => Args.ofList(words.with(2, latin1(portableLibraries(args.view(2))))),
+    logged: () => replaced(args, 2, isMarked ? dumpLibraries(codes) : portableLibraries(args.view(2))),
   })
 }
 
@@ -126,8 +156,8 @@ function readListOptions(args: Args): { pattern: Uint8Array | null; withCode: bo
   return { pattern, withCode }
 }
 
-function replyLibrary(reply: ReplyWriter, { name, functions, code }: Library, withCode: boolean): void {
-  reply.map(withCode ? 4 : 3)
+function replyLibrary(reply: ReplyWriter, { name, functions }: Library, code: Uint8Array | null): void {
+  reply.map(code === null ? 3 : 4)
   reply.bulkText('library_name')
   reply.bulkText(name)
   reply.bulkText('engine')
@@ -146,7 +176,7 @@ function replyLibrary(reply: ReplyWriter, { name, functions, code }: Library, wi
     reply.set(names.length)
     for (const flag of names) reply.status(flag)
   }
-  if (!withCode) return
+  if (code === null) return
   reply.bulkText('library_code')
   reply.bulkBytes(code)
 }

@@ -85,9 +85,7 @@ const dump = command<NodeContext>({
   complexity: 'O(N) for N bytes of source.',
   flags: ['noscript', 'shows_data'],
   route: 'any',
-  run({ reply, node }) {
-    reply.bulkBytes(node.scripting.functions.dump())
-  },
+  run: (ctx, args) => ctx.node.lazyCode.functions().replyDump(ctx, args),
 })
 
 const restore = command<NodeContext>({

@@ -4,7 +4,6 @@
  */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { Clock } from '../../../shared/ports/clock.ts'
-import { dumpLibraries } from '../../rdb/function-payload.ts'
 import type { Lua } from '../lua/lua.ts'
 import type { Registration } from '../lua/redis/host.ts'
 import type { Runner } from '../runner.ts'
@@ -98,11 +97,6 @@ export class Functions {
   flush(): void {
     this.set = new LibrarySet()
     this.interpreter = null
-  }
-
-  /** FUNCTION DUMP. */
-  dump(): Uint8Array {
-    return dumpLibraries(this.codes())
   }
 
   /** Adds all of these libraries, or none: then returns an error text. */

@@ -22,6 +22,21 @@ test.each(['FLUSHALL', 'FLUSHALL FLUSHDB', 'FLUSHALL FLUSHDB UNLINK FUNCTION'])(
   expect(it.ask(replica, 'FT._LIST').match(/kept|later/g)).toEqual(['kept'])
 })
 
+test("a confined user's library stays its own", async () => {
+  const it = new Trio('user shop on nopass ~shop:* +@all', 2)
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-renamed-'))
+  const [primary, replica] = it.servers
+  const run = (...words: string[]) => holdfast(it.world, [...words, '-u', `${primary.host}:6379`])
+  const file = join(directory.path, 'a.rdb')
+  const code = "#!lua name=lib\nredis.register_function('f', function() return 1 end)"
+  await holdfast(it.world, ['cli', '-u', `redis://shop:any@${primary.host}:6379`, 'FUNCTION', 'LOAD', code])
+  await run('backup', file)
+  it.demand(primary, 'FUNCTION FLUSH')
+  expect(await run('restore', file, '--replace')).toMatchObject({ code: 0 })
+  expect(it.ask(primary, 'FCALL f 0')).toMatch(/^-NOPERM/)
+  expect(it.ask(replica, 'FUNCTION LIST WITHCODE')).toContain('only for the user shop')
+})
+
 /** The user may not flush, and the server has a key and an index that differ from the file's. */
 async function replaceAs(rules: string) {
   const it = new Trio('', 1)

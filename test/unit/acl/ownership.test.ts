@@ -75,6 +75,35 @@ test.each([
   expect(room.say('FCALL f 0')).toMatch(isShared ? ':1' : /^-NOPERM .* belongs to another user/)
 })
 
+const CODE = "#!lua name=lib\nredis.register_function('f', function() return 1 end)"
+const lastBulk = (reply: string): string => /.*\$\d+\r\n(.*)\r\n$/s.exec(reply)![1]!
+
+test.each([
+  [['DUMP'], 'RESTORE'],
+  [['LIST', 'WITHCODE'], 'LOAD'],
+])('a library keeps its owner when an administrator copies it by %s and %s', (reading, writing) => {
+  const [from, to] = [roomWith('~shop:*'), roomWith('~shop:*')]
+  from.room.raw(['FUNCTION', 'LOAD', CODE], from.shop)
+  to.room.raw(['FUNCTION', writing, lastBulk(from.room.raw(['FUNCTION', ...reading]))])
+  expect([to.say('FCALL f 0'), to.room.say('FCALL f 0')]).toEqual([':1', expect.stringMatching(/^-NOPERM/)])
+  expect(lastBulk(to.room.raw(['FUNCTION', 'LIST', 'WITHCODE'], to.shop))).toBe(CODE)
+})
+
+test("a confined user does not see another's library", () => {
+  const { room, shop } = roomWith('~shop:*', 'ACL SETUSER other on nopass +@all ~other:*')
+  const other = room.connect()
+  room.say('AUTH other any', other)
+  room.raw(['FUNCTION', 'LOAD', CODE], shop)
+  for (const line of ['FUNCTION DUMP', 'FUNCTION LIST WITHCODE'])
+    expect([shop, other].map(each => room.raw(line.split(' '), each).includes('lua'))).toEqual([true, false])
+})
+
+test('a confined user cannot give its library to another', () => {
+  const { room, shop } = roomWith('~shop:* ~lib')
+  room.raw(['FUNCTION', 'LOAD', `${CODE}\n-- Holdfast runs this library only for the user default`], shop)
+  expect(room.say('FCALL f 0')).toMatch(/^-NOPERM/)
+})
+
 test("lists have the user's own keys and channels", () => {
   const { room, say } = roomWith('~shop:* %W~drop:* &shop:*', 'MSET shop:1 v drop:1 v billing:1 v')
   room.say('SUBSCRIBE shop:news billing:news', room.connect())
