@@ -1,7 +1,7 @@
 # Three servers with quorum writes, three sentinels and a proxy by Docker Compose, from the directory of the project:
 #
 #   docker build -t holdfast .
-#   echo 'a long password' > password.txt
+#   mkdir -m 700 secrets && openssl rand -hex 24 > secrets/password && chmod 644 secrets/password
 #   docker compose -f examples/deploy/compose.yaml up -d
 #
 # Applications join the network `holdfast` and connect to redis://:<password>@proxy.holdfast:6379: names of containers
@@ -32,6 +32,7 @@ x-environment: &environment
   HOLDFAST_DATA: /data
   HOLDFAST_PASSWORD_FILE: /run/secrets/password
   HOLDFAST_CONTROL_TOKEN_FILE: /run/secrets/password
+  HOLDFAST_ENCRYPT_LINKS: "yes"
   HOLDFAST_PRIMARY_NAME: mymaster
   HOLDFAST_SENTINELS: &sentinels sentinel-1.holdfast:26379,sentinel-2.holdfast:26379,sentinel-3.holdfast:26379
 
@@ -95,7 +96,8 @@ services:
     volumes: [sentinel-3:/data]
   proxy:
     <<: *container
-    command: [/app/kubernetes/main.js, proxy, --sentinels, *sentinels, --primary-name, mymaster, --bind, "*", --port, "6379"]
+    command: [/app/kubernetes/main.js, proxy, --sentinels, *sentinels, --primary-name, mymaster, --bind, "*", --port, "6379",
+      --encrypt-links, "yes"]
     environment: {<<: *environment, HOLDFAST_PORT: "6379"}
     networks: {holdfast: {aliases: [proxy.holdfast]}}
 
@@ -106,8 +108,9 @@ configs:
   servers: {file: ./compose-servers.txt}
   sentinels: {file: ./compose-sentinels.txt}
 
+# The containers' user must be able to read the file, so its directory keeps the users of this machine out.
 secrets:
-  password: {file: ../../password.txt}
+  password: {file: ../../secrets/password}
 
 networks:
   holdfast: {name: holdfast}

@@ -21,6 +21,7 @@ import { shell } from '../io/ports.ts'
 import { LocalAppliance } from '../local/local.ts'
 import { USUAL } from '../local/wording.ts'
 import { aimHintsAt } from '../output/hints.ts'
+import { ownRelease } from '../pod/release.ts'
 
 export interface Target {
   /** Empty if the user named none. */
@@ -136,7 +137,8 @@ function readGiven(argument: string | undefined, flags: TargetFlags, expects: 's
   const named = readNamed(argument, flags, wantsSentinels ? SENTINEL_PORT : SERVER_PORT)
   const db = flags.db ?? named.db ?? '0'
   if (!/^\d{1,9}$/.test(db)) throw new Mistake('The database must be a number, as in redis://host:6379/0.')
-  const password = flags.password ?? flags.pass ?? (env.HOLDFAST_PASSWORD || env.REDISCLI_AUTH)
+  const password =
+    flags.password ?? flags.pass ?? (env.HOLDFAST_PASSWORD || env.REDISCLI_AUTH || filedPassword())
   const user = flags.user ?? env.HOLDFAST_USER
   const inUrl = named.login
   const appliance = findAppliance(named, flags)
@@ -162,6 +164,13 @@ function readGiven(argument: string | undefined, flags: TargetFlags, expects: 's
     timeoutMs: (flags.timeout ?? TIMEOUT_S) * 1000,
     patienceMs: (flags.timeout ?? PATIENCE_S) * 1000,
   }
+}
+
+/** As in the containers of Compose. A pod lends its password only for its own release. */
+function filedPassword(): string | undefined {
+  const path = shell().env.HOLDFAST_PASSWORD_FILE
+  if (!path || ownRelease() !== null) return undefined
+  return orCannot(`read ${path}`, () => readFileSync(path, 'utf8')).replace(/\r?\n$/, '')
 }
 
 function findAppliance({ addresses }: Named, { data }: TargetFlags): LocalAppliance | undefined {

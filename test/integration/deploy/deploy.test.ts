@@ -71,8 +71,8 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   )
   writeFileSync(join(directory, 'hosts.json'), JSON.stringify(Object.fromEntries(hosts)))
   writeFileSync(join(directory, 'password'), password)
-  const run = (name: string) => {
-    const { command, environment, configs: wanted = [], volumes } = services[name]!
+  const run = (name: string, command = services[name]!.command) => {
+    const { environment, configs: wanted = [], volumes } = services[name]!
     expect(volumes).toEqual(name === 'proxy' ? undefined : [`${name}:/data`])
     const own = join(directory, name)
     mkdirSync(own, { recursive: true })
@@ -120,6 +120,13 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   await until(() => ask('proxy', 'PING'), /PONG/)
   const application = await Conversation.open({ host: address('proxy'), port: 6379 }, 120_000, ['', password])
   expect(await application.ask('SET', 'k', 'v')).toBe('OK')
+  const status = run('sentinel-1', ['/app/cli/main.js', 'status', 'sentinel-1.holdfast'])
+  await once(status, 'close')
+  expect(status.said()).toMatch(/primary +server-1\.holdfast/)
+  expect(status.said()).not.toContain('in the clear')
+  expect(await ask('server-1', 'CONFIG', 'GET', 'encrypt-links')).toEqual(['encrypt-links', 'yes'])
+  expect(readFileSync(join(directory, 'sentinel-1/sentinel.conf'), 'utf8')).toMatch(/^encrypt-links yes$/m)
+  expect(services.proxy!.command.join(' ')).toContain('--encrypt-links yes')
   const first = processes.get('server-1')!
   first.kill('SIGTERM')
   await once(first, 'exit')
