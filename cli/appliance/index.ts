@@ -70,6 +70,7 @@ export function addAppliance(program: Command): void {
     })
   declare('url', 'print the URL of the appliance that "holdfast up" runs, with its password')
     .option('--only-password', 'print only the password')
+    .option('--dashboard', 'print the link to the dashboard, with its token')
     .action(async (options: Options) => (await import('./url.ts')).url(options))
   declare('down', 'stop the appliance that "holdfast up" runs').action(async (options: Options) =>
     (await import('./down.ts')).down(options.data, wordsOf(options)),

@@ -70,6 +70,7 @@ import { modelOf, resemble, type StandbyFlags } from './standby.ts'
 import { Startup } from './startup.ts'
 import { StoredSetup } from './stored-setup.ts'
 import { Supervisor } from './supervisor.ts'
+import { mayShowSecrets } from './url.ts'
 
 const starterPollMs = 500
 
@@ -120,8 +121,9 @@ export async function up(given: Given, words: Words): Promise<void> {
 
   const logins = givenLogins(given)
   const { last, hasNewPassword } = await writeNodeFiles(plan, { ...given, cache }, wishes, words)
-  // Other output than a terminal may be a log, which gets a password only when nobody knows it yet.
-  const shown = hasNewPassword || isatty(1) ? LocalAppliance.in(given.data)!.password : undefined
+  const appliance = LocalAppliance.in(given.data)!
+  const showsSecrets = mayShowSecrets(hasNewPassword) || appliance.isOpen
+  const shown = showsSecrets ? appliance.password : undefined
   const forProxy = directives.filter(line => isProxyWish(line) || isOfLog(line))
   if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, forProxy)
   becomeSupervisor(plan)
@@ -189,7 +191,7 @@ export async function up(given: Given, words: Words): Promise<void> {
       print(last.keeping(`quorum-writes ${startup.mode}`))
     if (ofProxy !== undefined) print('', ...ofProxy.split('\n'))
     if (hasShardProxy && !formerProxyPort) print(...adviceOnCoverage(plan))
-    welcome(supervisor, startup, settings, words)
+    welcome(supervisor, startup, settings, words, showsSecrets)
     await supervisor.watch()
   }
   await stop()
@@ -326,7 +328,13 @@ function adviceOnCoverage(plan: Layout): string[] {
   ]
 }
 
-function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, words: Words): void {
+function welcome(
+  supervisor: Supervisor,
+  startup: Startup,
+  settings: Settings,
+  words: Words,
+  showsToken: boolean,
+): void {
   const { plan, observer } = supervisor
   const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
   const proxies = [...supervisor.processes.keys()].filter(
@@ -356,8 +364,8 @@ function welcome(supervisor: Supervisor, startup: Startup, settings: Settings, w
     if (existsSync(kept)) warn(replacedBackup(name, kept))
   }
   for (const text of startup.losses) warn(text)
-  console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
   const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
+  console.log(`\nOpen the dashboard: ${showsToken ? pageLink(dashboard) : `${tool('url')} --dashboard`}`)
   console.log(`Or ask: ${tool('status')}`)
   const [promotion, clients] =
     plan.shards > 0

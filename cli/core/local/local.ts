@@ -16,6 +16,7 @@ import {
   keptShards,
   nodePid,
   openMark,
+  pageLink,
   resolveDirectory,
 } from './directory.ts'
 import { keptPartner } from './identity.ts'
@@ -64,6 +65,11 @@ export class LocalAppliance {
   /** For applications, without the password. */
   get url(): string {
     return applicationUrl(this.plan)
+  }
+
+  /** The link to the topology page, with its token. */
+  get page(): string {
+    return pageLink(this.nodeAt(this.running[0] ?? this.entries[0]!)!)
   }
 
   /** That of the servers' user `default`, if a file holds it in clear. */

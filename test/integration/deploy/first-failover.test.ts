@@ -12,7 +12,8 @@ import { untilHealthy, up } from './running-up.ts'
 
 test('a connection outlasts kill -9 of the primary and a planned failover, and each write counts once', async () => {
   const ports = ['-p', await freePorts(3), '-s', await freePorts(3), '--proxy-port', await freePort()]
-  const { said } = await up('data', ports, { HOLDFAST_PASSWORD: undefined })
+  const stop = await up('data', ports, { HOLDFAST_PASSWORD: undefined })
+  const { said } = stop
   const url = /redis:\S+/.exec(said.out)![0]
   expect(await holdfast('url')).toEqual({ code: 0, out: `${url}\n`, err: '' })
   const redis = new Redis(url, { retryStrategy: null })
@@ -53,4 +54,11 @@ test('a connection outlasts kill -9 of the primary and a planned failover, and e
   const shown = files.filter(path => (statSync(path).mode & 0o170004) === 0o100004)
   expect(shown.filter(path => !/\/(log|pid|deployment-id)$|\.(pid|lock)$/.test(path))).toEqual([])
   expect(shown.filter(path => readFileSync(path, 'latin1').includes(password))).toEqual([])
+
+  // Nor does the log of a later start.
+  await stop()
+  const token = /#token=(\S+)/.exec(said.out)![1]!
+  expect((await holdfast('url', '--dashboard')).out).toContain(token)
+  const later = (await up('data', [], { HOLDFAST_PASSWORD: undefined })).said
+  for (const secret of [password, token]) expect(later.out + later.err).not.toContain(secret)
 })
