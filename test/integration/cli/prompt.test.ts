@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { commandLine } from '../../../cli/core/io/processes.ts'
 import { Certificates } from '../../support/certificates.ts'
 import { freePort } from '../../support/free-port.ts'
 import { hasOracles, oracleProgram } from '../../support/oracles.ts'
@@ -218,4 +219,22 @@ test('an address before the command is the target; a byte order mark is no part 
   }
   const { ended } = launch(['cli', at(server)], { input: '\xef\xbb\xbfget where\r\n' })
   expect(await ended).toMatchObject({ code: 0, out: 'here\n' })
+})
+
+test('a password among the arguments leaves the list of processes', async () => {
+  const { child, said, ended } = launch([
+    'cli',
+    '--user',
+    'app',
+    '-a',
+    'p@ss/word',
+    '-p',
+    server.port,
+    'monitor',
+  ])
+  await expect.poll(() => said.out).toContain('OK')
+  const shown = commandLine(child.pid!)
+  child.kill()
+  await ended
+  expect(shown).not.toContain('p@ss')
 })
