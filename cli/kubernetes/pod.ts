@@ -3,7 +3,7 @@
  * Everything that is the same for all pods is in the configuration that the chart mounts.
  */
 
-import { createHmac } from 'node:crypto'
+import { createHmac, hash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
@@ -119,7 +119,13 @@ export function readCredentials(env: NodeJS.ProcessEnv): Credentials {
  * derive it. It changes with the password, so one rotation replaces both.
  */
 export function nodeSecretOf({ password, nodeSeed }: Pick<Credentials, 'password' | 'nodeSeed'>): string {
-  return nodeSeed ? createHmac('sha256', nodeSeed).update(password).digest('hex') : password
+  if (!nodeSeed || nodeSeed.endsWith(lateSeed('', password))) return password
+  return createHmac('sha256', nodeSeed).update(password).digest('hex')
+}
+
+/** For a release that serves. It leaves the present password as the nodes' secret, and parts the next. */
+export function lateSeed(seed: string, present: string): string {
+  return `${seed}/${hash('sha256', present)}`
 }
 
 export function readSentinels(env: NodeJS.ProcessEnv): Sentinels {

@@ -17,6 +17,10 @@ export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_min_replicas', ({ context, server }) =>
     context.node.deployment.id ? server.settings.minReplicasToWrite || null : null,
   ),
+  field('deployment_plain_links', ({ context, server: { store } }) => {
+    const value = store.text('encrypt-links')
+    return context.node.deployment.id && value !== 'yes' && !store.bool('tls-replication') ? value : null
+  }),
   field('journal_digest', s => s.server.journal?.kept.journal.digest ?? null),
   field('journal_webhook', s => s.server.journal?.kept.webhookState ?? null),
   field('deployment_record', s => {

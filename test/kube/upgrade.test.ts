@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { Applications } from './applications.ts'
 import { countDuring } from './counter.ts'
+import { until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
 
 const plain = { 'server.quorumWrites': 'no', 'server.sharedConfig': 'no', 'proxy.enabled': false }
@@ -91,4 +92,25 @@ describe.each([
     release.version = 'released'
     await through('rollback', () => (to === 'helm' ? release.helm('rollback', '1') : release.upgrade()))
   })
+
+  if (name === 'defaults')
+    test('upgraded again, it gets the protections of a new release by what status names', async () => {
+      const status = () => release.kubectl('exec holdfast-0 -- holdfast status').catch(String)
+      release.version = 'current'
+      await release.upgrade({ ...quick, 'auth.oldPasswordSeconds': 0 })
+      expect(await status()).toMatch(/server.quorumWrites=durable.*tls.encryptLinks=true.*node-seed/s)
+      await applications.through('closed', 'planned', async () => {
+        await release.upgrade({ 'server.quorumWrites': 'durable', 'tls.encryptLinks': true })
+        await until('all links are encrypted', status, text => /healthy/.test(text) && !/clear/.test(text))
+      })
+      await applications.stop()
+      await release.patchSecret('holdfast-auth', { password: 'second', 'node-seed': 'a seed' })
+      await release.untilEvent(/old password is no longer valid/)
+      await release.readBinding()
+      await release.kubectl(`delete pod ${(await release.settled())[0]!.name}`)
+      const [primary] = await release.settled()
+      expect(await release.ask(primary!, 'PING', ['holdfast-node', 'second'])).toContain('WRONGPASS')
+      expect(await applications.lostIn(release)).toEqual([])
+      expect(await status()).not.toMatch(/loss of power|in the clear|node-seed/)
+    })
 })

@@ -158,6 +158,8 @@ function deploymentIn(f: Fields) {
   return {
     deploymentId: f.deployment_id,
     memberId: f.deployment_member_id,
+    /** `encrypt-links`, if the links that it opens are plain. */
+    plainLinks: f.deployment_plain_links,
     deploymentState: (f.deployment_state ?? null) as DeploymentState | null,
     /** Also true for a record that this release cannot read. */
     hasRecord: f.deployment_record !== undefined,

@@ -77,6 +77,11 @@ export function chartWay(release: Release, words: readonly string[]): ChartWay |
       }
     case 'init':
       return { why: 'the chart writes the configuration', command: helmSet(release, '<value>=<setting>') }
+    case 'quorum-writes':
+      return {
+        why: 'the chart decides the mode, and would undo this',
+        command: helmSet(release, `server.quorumWrites=${verb}`),
+      }
     case 'rotate-password':
       return {
         why: `the release follows the password in its Secret, which is ${fullname}-auth or your own`,

@@ -32,6 +32,7 @@ import {
 } from '../../core/output/status-lines.ts'
 import { type ClusterReport, clusterReport, describeCluster } from '../cluster/report.ts'
 import { type Judgement, judge } from './judge.ts'
+import { openingsOf } from './openings.ts'
 import { describeOutlook } from './outlook.ts'
 import { describeProxies, type ProxyRow, proxyRow } from './proxies.ts'
 
@@ -54,6 +55,8 @@ interface Status {
   readonly proxy?: { readonly url: string; readonly running: boolean }
   /** An appliance of `holdfast up` has no password, and nobody has chosen that. */
   readonly lacksPassword?: true
+  /** What a new deployment would protect, and how to get that. */
+  readonly openings?: readonly string[]
 }
 
 const NO_PASSWORD =
@@ -113,13 +116,18 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
   const time = new Date(wallMs()).toISOString()
   if (found instanceof Mistake) return { ok: false, time, error: found.message, deployments: [] }
   const { proxy, lacksPassword } = connections.target.appliance ?? {}
-  const ofUp = { ...(proxy && { proxy }), ...(lacksPassword && { lacksPassword }) }
+  const openings = [...new Set([found].flat().flatMap(openingsOf))]
+  const own = {
+    ...(proxy && { proxy }),
+    ...(lacksPassword && { lacksPassword }),
+    ...(openings.length > 0 && { openings }),
+  }
   if (!Array.isArray(found)) {
     const proxies = await proxiesAt(connections, found.nodes)
     const judged = await judge(connections, found, limits, proxies)
     const { problems } = judged
     const cluster = { ...judged, ...clusterReport(found, problems), proxies: proxies.map(proxyRow) }
-    return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...ofUp }
+    return { ok: problems.length === 0, time, error: null, deployments: [], cluster, ...own }
   }
   const deployments = await Promise.all(
     found.map(async site => {
@@ -129,7 +137,7 @@ async function statusOf(connections: Connections, limits: LagLimits, find: Find)
     }),
   )
   const ok = deployments.every(({ problems }) => problems.length === 0)
-  return { ok, time, error: null, deployments, ...ofUp }
+  return { ok, time, error: null, deployments, ...own }
 }
 
 /** For JSON; the text gets its hints where it is printed. */
@@ -147,9 +155,10 @@ function withHints(found: Status): Status {
   }
 }
 
-function linesOf({ error, deployments, cluster, proxy, lacksPassword }: Status): string[] {
+function linesOf({ error, deployments, cluster, proxy, lacksPassword, openings = [] }: Status): string[] {
   const own = proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []
   if (lacksPassword) own.push(spelled(NO_PASSWORD))
+  own.push(...openings)
   if (cluster !== undefined) {
     const { notes, problems, proxies } = cluster
     const more = [...describeProxies(proxies), ...describeOutlook(cluster, problems)]

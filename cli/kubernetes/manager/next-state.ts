@@ -2,6 +2,7 @@
  * The next state of a release that serves, as a function of the wish and of the pods. Each step leaves a
  * state under which the pods that have it and those that have the one before can work together.
  */
+import { lateSeed } from '../pod.ts'
 import { dataFits, lackOfMemory, maxmemoryOf } from '../state/memory.ts'
 import { changeOfFixed, type Modes, type State } from '../state/state.ts'
 import type { Wanted } from './sources.ts'
@@ -92,6 +93,10 @@ export function nextState(
     state.encryptsLinks = wish.encryptLinks
     const how = wish.encryptLinks ? 'encrypted' : 'plain'
     step(`The pods restart with ${how} links.`, 'server', 'sentinel', 'proxy')
+  }
+  if (!before.nodeSeed && wanted.givenSeed && before.rotation === null) {
+    state.nodeSeed = lateSeed(wanted.givenSeed, before.password)
+    step('The sentinels restart, and with the next password the nodes get a secret of their own.', 'sentinel')
   }
   const own = pods.filter(pod => outdated.has(pod.uid) && !wish.evicted.includes(pod.component))
   const byUser =

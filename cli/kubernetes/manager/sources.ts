@@ -20,6 +20,8 @@ export interface Wanted {
   readonly busSecret?: string | undefined
   /** For a new release. */
   readonly nodeSeed?: string | undefined
+  /** The seed in the Secret, which a release without one takes. */
+  readonly givenSeed?: string | undefined
   readonly certificate?: Certificate | undefined
   /** As in the state; '' if a Secret is missing. */
   readonly inputs: string
@@ -99,6 +101,7 @@ export class Sources {
       controlToken,
       busSecret,
       nodeSeed,
+      givenSeed: givenSeed || undefined,
       certificate: fault ? undefined : certificate,
       inputs: read.includes(undefined) ? '' : hash('sha256', JSON.stringify(texts)),
       problems,

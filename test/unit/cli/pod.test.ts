@@ -74,6 +74,12 @@ test('a command runs through kubectl, and more memory comes from helm', () => {
   )
 })
 
+test('the mode comes from helm too', () => {
+  expect(inPod(() => spelled('"holdfast quorum-writes durable"'))).toContain(
+    '--set server.quorumWrites=durable',
+  )
+})
+
 test('a release of plain manifests gets its values by rendering them again', () => {
   expect(inPod(() => spelled('"holdfast config set maxmemory <more>"'), { HOLDFAST_RENDERED: 'yes' })).toBe(
     '"helm -n prod template shop <chart> -f <your values> --set server.resources.limits.memory=<more> ' +

@@ -1,6 +1,7 @@
 /* The steps by which the manager takes a release that serves to its wish. */
 import { describe, expect, test } from 'vitest'
 import { nextState, refusalsOf } from '../../../cli/kubernetes/manager/next-state.ts'
+import { nodeSecretOf } from '../../../cli/kubernetes/pod.ts'
 import { needsOf } from '../../../cli/kubernetes/state/memory.ts'
 import type { State } from '../../../cli/kubernetes/state/state.ts'
 import { MIB, memoryOf, podOf, STATE, WANTED, WISH, WITH_TLS } from '../../support/kubernetes/states.ts'
@@ -30,6 +31,13 @@ test('links are encrypted on request, but not while pods of an earlier release m
   const { state } = next(STATE, { encryptLinks: true })
   expect(state).toEqual({ ...STATE, encryptsLinks: true, outdated: NAMES })
   expect(next(state, {}, REPLACED).state).toMatchObject({ encryptsLinks: true, outdated: [] })
+})
+
+test("a seed in the Secret parts the nodes' secret from the next password, and only once", () => {
+  const { state } = next(STATE, {}, SETTLED, { givenSeed: 'seed' })
+  const isSame = (password: string): boolean => nodeSecretOf({ ...state, password }) === password
+  expect([STATE.password, 'second'].map(isSame)).toEqual([true, false])
+  expect(next(state, {}, SETTLED, { givenSeed: 'other' }).state.nodeSeed).toBe(state.nodeSeed)
 })
 
 test('a maxmemory that is too low for the data is put off, and the servers restart when it fits', () => {
