@@ -1,6 +1,6 @@
 /** Every user of a machine can read the arguments of its processes. */
 
-const SECRET = /^-a|^--.*(pass|auth)|:\/\/.*@|^>|^(requirepass|masterauth|auth)$/i
+const SECRET = /^-a|^--(.*pass(word)?|masterauth)(=|$)|:\/\/.*@|^>|^(requirepass|masterauth|auth)$/i
 
 /** Gives the process this title in place of arguments that may hold a password. */
 export function hideSecretArguments(title: string): void {
