@@ -365,7 +365,8 @@ function welcome(
   }
   for (const text of startup.losses) warn(text)
   const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
-  console.log(`\nOpen the dashboard: ${showsToken ? pageLink(dashboard) : `${tool('url')} --dashboard`}`)
+  if (showsToken) console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
+  else console.log(`\nGet the link to the dashboard: ${tool('url')} --dashboard`)
   console.log(`Or ask: ${tool('status')}`)
   const [promotion, clients] =
     plan.shards > 0

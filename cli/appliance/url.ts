@@ -25,8 +25,8 @@ export function url({ data, onlyPassword, dashboard }: UrlOptions): void {
 }
 
 /**
- * Whether `up` prints the password and the dashboard's token. Other output than a terminal may be a log, which
- * gets them only when nobody knows them yet. systemd's journal, which others can read, never does.
+ * Whether `up` prints the password and the dashboard's token. Other output than a terminal may be a log,
+ * which gets them only when nobody knows them yet. systemd's journal, which others can read, never does.
  */
 export function mayShowSecrets(areNew: boolean): boolean {
   const { dev, ino } = fstatSync(1, { bigint: true })

@@ -58,7 +58,7 @@ test('a connection outlasts kill -9 of the primary and a planned failover, and e
   // Nor does the log of a later start.
   await stop()
   const token = /#token=(\S+)/.exec(said.out)![1]!
-  expect((await holdfast('url', '--dashboard')).out).toContain(token)
   const later = (await up('data', [], { HOLDFAST_PASSWORD: undefined })).said
   for (const secret of [password, token]) expect(later.out + later.err).not.toContain(secret)
+  expect((await holdfast('url', '--dashboard')).out).toContain(token)
 })

@@ -18,3 +18,8 @@ async function failOver(): Promise<string[]> {
 test('a run repeats exactly, although only the first has to load the tools', async () => {
   expect(await failOver()).toEqual(await failOver())
 })
+
+test('status names the step to encrypted links', async () => {
+  const it = await Estate.founded()
+  expect((await it.holdfast('status')).stdout).toMatch(/in the clear.*"encrypt-links accept"/)
+})

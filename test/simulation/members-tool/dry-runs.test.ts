@@ -54,6 +54,24 @@ test("sentinels without a password relocate for a tool that knows their servers'
   expect(await it.holdfast(`${line} -a secret`)).toMatchObject({ code: 0 })
 })
 
+test('such sentinels find each other, and fail over for a tool and by themselves', async () => {
+  const it = new Estate('no')
+  for (const { state } of it.sentinels.values()) state.masters.get('m').authPass = 'secret'
+  await it.found()
+  it.orders.length = 0
+  const agreed = (before: number): number => {
+    const named = () => [...it.sentinels.values()].map(({ state }) => state.masters.get('m').primary.host)
+    it.world.runUntil(() => new Set(named()).size === 1 && named()[0] !== server(before).host)
+    it.world.run(11_000)
+    return it.primary()
+  }
+  await expectRefused(it, 'failover', /DENIED This sentinel holds passwords/, [''])
+  expect(await it.holdfast('failover -a secret')).toMatchObject({ code: 0 })
+  const second = agreed(1)
+  it.servers.get(second).kill()
+  agreed(second)
+})
+
 test('the mode changes, and a sync set accepts a loss', async () => {
   const it = await Estate.founded('no')
   await expectDone(it, 'quorum-writes receipt')

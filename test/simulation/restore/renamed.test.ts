@@ -22,7 +22,7 @@ test.each(['FLUSHALL', 'FLUSHALL FLUSHDB', 'FLUSHALL FLUSHDB UNLINK FUNCTION'])(
   expect(it.ask(replica, 'FT._LIST').match(/kept|later/g)).toEqual(['kept'])
 })
 
-test("a confined user's library stays its own", async () => {
+test("a confined user's library stays its own in a restore and in an import", async () => {
   const it = new Trio('user shop on nopass ~shop:* +@all', 2)
   using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-renamed-'))
   const [primary, replica] = it.servers
@@ -35,6 +35,12 @@ test("a confined user's library stays its own", async () => {
   expect(await run('restore', file, '--replace')).toMatchObject({ code: 0 })
   expect(it.ask(primary, 'FCALL f 0')).toMatch(/^-NOPERM/)
   expect(it.ask(replica, 'FUNCTION LIST WITHCODE')).toContain('only for the user shop')
+
+  const other = it.world.boot('10.0.9.1', '')
+  it.world.run(1000)
+  const imported = await holdfast(it.world, ['import', `${primary.host}:6379`, `${other.host}:6379`])
+  expect(imported).toMatchObject({ code: 0 })
+  expect(it.ask(other, 'FCALL f 0')).toMatch(/^-NOPERM/)
 })
 
 /** The user may not flush, and the server has a key and an index that differ from the file's. */
