@@ -109,7 +109,7 @@ describe.each([
       await release.readBinding()
       await release.kubectl(`delete pod ${(await release.settled())[0]!.name}`)
       const [primary] = await release.settled()
-      expect(await release.ask(primary!, 'PING', ['holdfast-node', 'second'])).toContain('WRONGPASS')
+      expect(await release.ask(primary!, 'CONFIG GET masterauth')).toMatch(/^masterauth,\w{64}$/)
       expect(await applications.lostIn(release)).toEqual([])
       expect(await status()).not.toMatch(/loss of power|in the clear|node-seed/)
     })
