@@ -8,7 +8,7 @@ import { PRIVATE } from '../core/local/edit-config.ts'
 import { commandFor, type Settings, setting, type Words } from '../core/local/wording.ts'
 import { spelled } from '../core/output/hints.ts'
 
-/** Up to release 0.7, `up` wrote `receipt` unasked, or `no` for a cache. With this file, the user has chosen. */
+/** Release 0.7 wrote `receipt` unasked, or `no` for a cache. With this file, the user has chosen the mode. */
 const CHOSEN = 'flags/mode-chosen'
 
 export function hasFormerDefault(dataDirectory: string, isCache: boolean): boolean {

@@ -32,8 +32,8 @@ export const rules: Rule[] = [
     'the first sync set has the member IDs of the record',
     'with a server that has only the record',
     /the read: expected '\$-1'/,
-    [DEPLOYMENT, 'record === null || !server.authority.leads ||', 'record === null ||'],
-    [DEPLOYMENT, 'this.isConfirmed ? tracked', 'true ? tracked'],
+    [DEPLOYMENT, '!server.authority.leads && !refounds', 'false'],
+    [DEPLOYMENT, 'this.isConfirmed || refounds ? tracked', 'true ? tracked'],
   ),
   rule(
     'a founder votes at once',

@@ -43,6 +43,8 @@ describe.each(Object.entries({ sentinels: WithSentinels, shards: WithShards }))(
       if (host !== primary.host) cache.world.network.cut(primary.host, host)
     const deleted = cache.ask(primary, `DEL ${key}`)
     primary.kill()
+    cache.world.run(10_000)
+    cache.world.network.heal()
     expect([deleted, cache.ask(cache.serving(), `EXISTS ${key}`)]).toEqual([undefined, ':1'])
   })
 
