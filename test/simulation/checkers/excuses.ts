@@ -14,7 +14,6 @@ export const EXCUSES = {
     'Writes to a key that `MIGRATE` has moved, or that is written before the slot is closed, if a primary of ' +
     'either shard is replaced or restarts while the slot is open.',
   'stray copy': 'A copy of such a key may stay behind on the other shard.',
-  'old copy': 'Until then a search may find the key by the values of that copy.',
   'reply in a snapshot':
     'A primary that has a write only from a snapshot cannot repeat its reply or messages.',
   'two deaths': 'A request that was in flight when two servers ended gets an error.',

@@ -187,7 +187,7 @@ export class ShardRun extends Run<ShardPlan> {
     documents?.stop()
     await this.until(() => (this.clients.every(({ isStopped }) => isStopped) ? null : 'a client hangs'))
     await this.settle(() => this.unrest() ?? this.strayKeys() ?? documents?.unrest() ?? null)
-    documents?.check(this.tally)
+    documents?.check()
     const writers = lists.flatMap(list => checkWriters(journal.operations.filter(each => each.list === list)))
     count(this.tally, 'accepted loss', costOf(journal.operations, loss))
     const [{ operations }, final] = [journal, new Map(this.allLists.map(list => [list, this.read(list)]))]

@@ -131,7 +131,7 @@ export class ClusterRun extends Run<ClusterPlan> {
     const busy = () => (clients.values().every(({ isStopped }) => isStopped) ? null : 'a client hangs')
     await this.settle(() => busy() ?? this.unrest() ?? documents?.unrest() ?? null)
     judge.verdict(plan.setup.directives.includes('appendfsync always') && !this.has(DAMAGING), this.tally)
-    documents?.check(this.tally)
+    documents?.check()
     const strings = [...judge.ledger.keys].map(key => [key, stringAt(shards.owner(key)!.node, key)])
     this.moveOnceMore()
     this.ending = { servers: shards.servers, strings, hasLoss: true, mayUndo: judge.reigns.hasAccident }

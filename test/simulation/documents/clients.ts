@@ -1,7 +1,6 @@
 /* A writer for each shelf, a client that changes the indexes, and one that searches at any server. */
 import { runTask, type Task, waitFor } from '../../../server/scheduler/task.ts'
 import { objectOf, parsed } from '../../unit/commands/search/search-room.ts'
-import { openSlotsAt } from '../cluster/observer.ts'
 import { termOf } from '../quorum/list-client.ts'
 import { SERVER_PORT } from '../scenarios/appliance.ts'
 import { Caller } from '../world/caller.ts'
@@ -20,7 +19,6 @@ import {
   STAGES,
   TEXT_QUERY,
 } from './queries.ts'
-import { shelvedKeys } from './scan.ts'
 import { drawChange, stock } from './shelf.ts'
 
 /** One that ends before a server gives up on a request, and one that ends after. */
@@ -196,7 +194,7 @@ export class Searcher extends Client {
   private *search(server: Machine, index: string, query: Query): Task<boolean> {
     const isAggregation = this.random.chance(0.25)
     const line = queryLine(index, query, isAggregation)
-    const [before, copiedBefore] = [this.heldFor(server), this.copiedKeys()]
+    const before = this.heldFor(server)
     const [request, [reply = 'no reply']] = yield* this.timed(server, [line])
     if (!reply.startsWith('*')) {
       this.lastError = `${request.host} answers ${line} with ${reply}`
@@ -207,19 +205,8 @@ export class Searcher extends Client {
       ? items.map(objectOf).map(({ __key, n }) => [__key, Number(n)])
       : items.flatMap((key, at) => (at % 2 === 0 ? [[key, Number(items[at + 1][1])]] : []))
     const held = before.intersection(this.heldFor(server))
-    const copied = new Set([...copiedBefore, ...this.copiedKeys()])
-    this.history.searches.push({ ...request, line, index, query, total, rows, held, copied })
+    this.history.searches.push({ ...request, line, index, query, total, rows, held })
     return true
-  }
-
-  private copiedKeys(): string[] {
-    const { isCluster, servers } = this.keeper
-    const ends = servers.filter(
-      server =>
-        isCluster && server.isReady && !server.node.replication.isReplica() && openSlotsAt(server).length > 0,
-    )
-    const keys = ends.flatMap(({ node }) => shelvedKeys(node))
-    return keys.filter((key, at) => keys.indexOf(key) < at)
   }
 
   private heldFor(asked: Machine): Set<string> {

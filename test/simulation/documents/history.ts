@@ -37,8 +37,6 @@ export interface Search extends Request {
   readonly rows: readonly Row[]
   /** The witnesses that all servers which may have answered had, both before and after it. */
   readonly held: ReadonlySet<string>
-  /** The keys that two shards had, before or after it. */
-  readonly copied: ReadonlySet<string>
 }
 
 export class History {

@@ -3,7 +3,6 @@
  */
 import { allCommands } from '../../../server/commands/all.ts'
 import { ServerRoom } from '../../unit/commands/server-room.ts'
-import { count, type Tally } from '../checkers/excuses.ts'
 import { demand } from '../checkers/violation.ts'
 import type { Machine } from '../world/machine.ts'
 import { type Definition, describe, type History, type Search, type Write } from './history.ts'
@@ -39,10 +38,10 @@ export class Verdict {
         this.places.set(writes.get(id)!, at)
   }
 
-  check(tally: Tally): void {
+  check(): void {
     this.checkDocuments()
     for (const index of Object.keys(INDEXES)) this.checkDefinition(index)
-    for (const search of this.history.searches) this.checkSearch(search, tally)
+    for (const search of this.history.searches) this.checkSearch(search)
     const results = this.history.searches.flatMap(({ rows }) => rows).length
     this.keeper.world.note('documents', `${this.places.size} changes and ${results} results are right`)
   }
@@ -97,7 +96,7 @@ export class Verdict {
     return term !== null && this.places.keys().some(write => write.term === term && write.sentAt > endedAt)
   }
 
-  private checkSearch(search: Search, tally: Tally): void {
+  private checkSearch(search: Search): void {
     const { index, query, rows, total } = search
     const shown = new Map(rows)
     const told = (text: string) => () => `${search.line} ${describe(search)} ${text}`
@@ -115,13 +114,7 @@ export class Verdict {
         const states = this.statesOf(key, own, floor, search)
         const possible = states.map(fields => (fields && query.matches(fields) ? fields.n : 'nothing'))
         const n = shown.get(key) ?? 'nothing'
-        if (possible.includes(n)) continue
-        const hasMatched = own.some(
-          ({ effects: { [key]: effect } }) => effect!.fields?.n === n && query.matches(effect!.fields),
-        )
-        const isOldCopy = search.copied.has(key) && hasMatched && possible.includes('nothing')
-        demand(isOldCopy, 'search', told(`shows ${n} of ${key}, not ${possible.join(' or ')}`))
-        count(tally, 'old copy')
+        demand(possible.includes(n), 'search', told(`shows ${n} of ${key}, not ${possible.join(' or ')}`))
       }
     }
   }

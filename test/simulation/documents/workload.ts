@@ -3,7 +3,6 @@ import { dataDigest } from '../../../server/keyspace/digest.ts'
 import type { Node } from '../../../server/node/create-node.ts'
 import type { Index } from '../../../server/search/index/index.ts'
 import { Pace } from '../../../server/search/steps.ts'
-import type { Tally } from '../checkers/excuses.ts'
 import type { Machine } from '../world/machine.ts'
 import { SeededRandom } from '../world/random.ts'
 import { Definer, Searcher, Writer } from './clients.ts'
@@ -128,10 +127,10 @@ export class Workload {
   }
 
   /** When there is no unrest. */
-  check(tally: Tally): void {
+  check(): void {
     const { keeper, history, plan } = this
     for (const server of keeper.servers) checkIndexes(server, true)
-    new Verdict(keeper, history, fault => plan.faults.some(({ kind }) => kind === fault)).check(tally)
+    new Verdict(keeper, history, fault => plan.faults.some(({ kind }) => kind === fault)).check()
   }
 
   private scan(): void {

@@ -140,7 +140,7 @@ export abstract class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends Ap
     for (const client of clients) client.stop()
     documents?.stop()
     await this.settle(() => this.illness() ?? difference(deployment) ?? documents?.unrest() ?? null)
-    documents?.check(this.tally)
+    documents?.check()
     const isAsync = deployment.mode === 'no' && 'voters' in plan
     count(this.tally, 'accepted loss', costOf(history.operations, loss))
     const [{ operations }, lists] = [history, await this.finalLists()]

@@ -76,7 +76,7 @@ export class AsyncRun extends ApplianceRun<Plan> {
       mayUndo: plan.faults.some(isAccident),
     }
     promises.finish(journal, this.tally)
-    documents?.check(this.tally)
+    documents?.check()
     return []
   }
 
