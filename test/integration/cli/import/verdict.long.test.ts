@@ -105,10 +105,10 @@ describe.skipIf(!hasOracles)('the verdict', () => {
     expect(Date.parse(/^Equal: .* as of (\S+Z)/.exec(out)?.[1]), out).toBeLessThan(writtenMs)
   })
 
-  test('a target that loses compared keys is not equal', async () => {
-    await ask(redis, 'MSET a 1 b 2')
-    const way = await afterComparisons(redis, () => ask(ours, 'FLUSHALL'))
-    expect(await holdfast('import', at(way), at(ours), '--method', 'dump', '--merge')).toMatchObject({
+  test('a target that cannot refuse writers, and loses compared keys, is not equal', async () => {
+    await ask(ours, 'MSET a 1 b 2')
+    const way = await afterComparisons(ours, () => ask(redis, 'FLUSHALL'))
+    expect(await holdfast('import', at(way), at(redis), '--method', 'dump', '--merge')).toMatchObject({
       code: 2,
       out: expect.stringContaining('lacks at least 2 keys'),
       err: expect.stringContaining('Comparing again'),
