@@ -6,6 +6,7 @@
  * A *miss* is a command that found nothing to remove, because the flush had taken its key. One that removes
  * less than the whole key is run on the old value.
  */
+import type { StoredFlush } from '../../../server/backup/layout.ts'
 import { parseClaim } from '../../../server/backup/slot-claim.ts'
 import { StoreError } from '../../../server/backup/store.ts'
 import type { Engine } from '../../../server/engine/engine.ts'
@@ -23,6 +24,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { encodeRequest } from '../../../shared/resp/request.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { withProgress } from '../../core/output/progress.ts'
+import type { Takes } from './bypass.ts'
 import { bytesOf, Replay } from './replay.ts'
 import type { Route, ShardHistory } from './shard-history.ts'
 import type { Turn } from './terms.ts'
@@ -42,9 +44,12 @@ export class Deletions implements EntryTaker {
   lack: string | null = null
   /** The slots that the shard has not owned all the time, so that their deletions may be in another log. */
   readonly unowned: Set<number> = new Set()
-  private readonly names = new Map<number, Set<string>>()
+  /** The times of the flushes so far. A deletion counts for those before it, whatever flushes follow. */
+  private readonly flushes: number[] = []
+  /** By database and name: how many flushes precede the last deletion. */
+  private readonly names = new Map<number, Map<string, number>>()
   /** The misses that remove parts of keys, in order. */
-  private misses: { readonly db: number; readonly args: Args }[] = []
+  private readonly misses: { readonly db: number; readonly args: Args; readonly flushes: number }[] = []
   private readonly found = new FoundKeys()
   private engine!: Engine
   private db = 0
@@ -66,23 +71,24 @@ export class Deletions implements EntryTaker {
     return deletions
   }
 
-  has(db: number, bytes: Uint8Array, off: number, len: number): boolean {
-    return this.names.get(db)?.has(latin1(bytes, off, len)) === true
+  /** The test of whether a key has been deleted since that flush. */
+  after({ timeMs }: StoredFlush): Takes {
+    const before = this.flushes.indexOf(timeMs)
+    return (db, bytes, off, len) => (this.names.get(db)?.get(latin1(bytes, off, len)) ?? -1) > before
   }
 
   takeCommand(logged: Args): void {
     if (controlKind(logged) === 'metadata') return this.takeChange(readRequest(logged))
     const note = controlKind(logged) === 'backup' ? readNote(logged) : null
     if (note !== null && note.kind !== 'mark') this.isRestoring = note.kind === 'restore' && !note.isEnd
+    if (note?.kind === 'flush') this.flushes.push(note.timeMs)
     const miss = note === null && controlKind(logged) === 'backup' ? readMiss(logged) : null
     if (miss !== null) return this.isAfterFlush ? this.takeMiss(miss) : undefined
     const args = unwrapOptional(logged)
     const entry = this.engine.find(args)
     if (entry?.name === 'select') this.db = Number(args.text(1))
     if (entry === null || (entry.flags & flagBit.write) === 0 || !this.isAfterFlush) return
-    if (entry.name === 'flushall' || entry.name === 'swapdb') this.forget(() => true)
-    else if (entry.name === 'flushdb') this.forget(db => db === this.db)
-    else if (!this.isRestoring && entry.keys.find(args, this.found)) this.add(args, entry.name)
+    if (!this.isRestoring && entry.keys.find(args, this.found)) this.add(args, entry.name)
   }
 
   takeAnnotation(): void {}
@@ -92,10 +98,11 @@ export class Deletions implements EntryTaker {
   }
 
   /** Runs the misses on the data from before the flush. One may fail, as it would have without the flush. */
-  repeatMisses(engine: Engine): void {
+  repeatMisses(engine: Engine, { timeMs }: StoredFlush): void {
+    const before = this.flushes.indexOf(timeMs)
     const loader = new AofLoader(engine)
     engine.server.store.put('propagation-error-behavior', ['ignore'])
-    for (const { db, args } of this.misses) {
+    for (const { db, args } of this.misses.filter(({ flushes }) => flushes > before)) {
       const words = Array.from({ length: args.argc }, (_, at) => args.view(at))
       const bytes = withView(Buffer.concat([encodeRequest(['SELECT', `${db}`]), encodeRequest(words)]))
       loader.push(bytes, 0, bytes.length)
@@ -110,18 +117,14 @@ export class Deletions implements EntryTaker {
 
   private takeMiss(args: Args): void {
     if (args.is(0, 'DEL')) for (let at = 1; at < args.argc; at++) this.addName(args.text(at))
-    else if (this.misses.length < MISSES_MAX) this.misses.push({ db: this.db, args })
+    else if (this.misses.length < MISSES_MAX)
+      this.misses.push({ db: this.db, args, flushes: this.flushes.length })
     else this.lack ??= TOO_MANY
   }
 
-  private forget(isFlushed: (db: number) => boolean): void {
-    for (const db of this.names.keys().filter(isFlushed)) this.names.delete(db)
-    this.misses = this.misses.filter(({ db }) => !isFlushed(db))
-  }
-
   private addName(name: string): void {
-    const names = this.names.getOrInsertComputed(this.db, () => new Set())
-    if (names.size < NAMES_MAX) names.add(name)
+    const names = this.names.getOrInsertComputed(this.db, () => new Map())
+    if (names.size < NAMES_MAX) names.set(name, this.flushes.length)
     else this.lack ??= TOO_MANY
   }
 

@@ -97,6 +97,7 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
   let keys = 0
   for (const [at, flush] of flushes.entries()) {
     const deleted = deletions.get(flush.history)
+    const isDeleted = deleted?.after(flush)
     const isRepeat = flushes
       .slice(at + 1)
       .some(({ history, db }) => history === flush.history && db === flush.db)
@@ -105,7 +106,7 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
       if ((flush.db >= 0 && db !== flush.db) || options.filter?.(bytes, off, len) === false) return false
       const slot = claim === null ? -1 : slotOfKey(db, bytes, off, len)
       if (claim?.[slot] === 'foreign') return false
-      if (deleted?.has(db, bytes, off, len)) {
+      if (isDeleted?.(db, bytes, off, len)) {
         if (superseded.keys++ === 0) superseded.first = keyText(bytes.subarray(off, off + len))
         return false
       }
@@ -120,7 +121,7 @@ export async function rebuildFlushed(flushes: readonly ShardFlush[], options: Op
     const bypass = slots === null && !deleted?.hasMisses ? { writer, takes, keys: 0 } : undefined
     points.push(await flush.history.pointBefore(flush))
     const [{ engine, server }] = await load(points[at]!, LATEST, options, () => ({ bypass }))
-    deleted?.repeatMisses(engine)
+    deleted?.repeatMisses(engine, flush)
     claim = slots && readClaim(server.metadata)
     // The flush of another database has left the slots of database 0 alone.
     for (const [slot, state] of claim?.entries() ?? [])

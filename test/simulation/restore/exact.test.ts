@@ -185,6 +185,24 @@ test('what is deleted after a flush stays deleted, also on the next primary', as
   expect(trio.ask(next, 'SMEMBERS tokens')).toBe('*1\r\n$5\r\nvalid')
 })
 
+test.each([
+  ['finds nothing', [], ['tokens', 'untouched']],
+  [
+    'takes a key that was made again',
+    ['SET again 1', 'DEL again', 'SET again 2'],
+    ['again', 'tokens', 'untouched'],
+  ],
+])('what is deleted between two flushes stays deleted if the second %s', async (_, writes, left) => {
+  const { world, servers, send, keys, trio } = scene('quorum-writes receipt', 3)
+  const [primary] = servers
+  send('MSET session 1 later 1 again 0 untouched 1', 'SADD tokens revoked valid', 'FLUSHALL')
+  send('DEL session again', 'SREM tokens revoked', ...writes, 'FLUSHALL', 'DEL later')
+  const undone = await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${primary.host}:6379`])
+  expect(undone.code, undone.stderr).toBe(0)
+  expect(keys(primary)).toEqual(left)
+  expect(trio.ask(primary, 'SMEMBERS tokens')).toBe('*1\r\n$5\r\nvalid')
+})
+
 test('a key that is deleted while the undo is under way stays deleted', async () => {
   const { trio, world, servers, send, keys } = scene()
   send('MSET session old kept old', 'FLUSHALL')
