@@ -10,6 +10,7 @@ import { Mistake } from '../../core/errors/mistake.ts'
 import { timeText } from '../../core/flags/times.ts'
 import { randomHex, wallMs } from '../../core/io/ports.ts'
 import { until } from '../../core/operation/patience.ts'
+import { shellWord } from '../../core/output/hints.ts'
 import { warn } from '../../core/output/output.ts'
 import type { Pin } from '../backups/choice.ts'
 import { flagsText } from '../backups/flags.ts'
@@ -116,6 +117,11 @@ export async function tellUndo(
   // After a selection, --replace would also take back what clients have written to other keys.
   if (!isSelection(flags))
     return warn(`"holdfast restore --replace ${at}" undoes this, and all later writes.`)
-  const selection = [match && '--match', onlyDb !== undefined && '--only-db'].filter(Boolean).join(' and ')
-  warn(`"holdfast restore ${at}" with the same ${selection} brings back what this overwrites.`)
+  // These characters would end the hint, and leave a command for other keys.
+  const escaped = (character: string): string => `'$'\\x${Buffer.from(character).toHex()}''`
+  const patterns = (match ?? [])
+    .map(each => ` --match ${shellWord(each).replace(/["`\n]/g, escaped)}`)
+    .join('')
+  const db = onlyDb === undefined ? '' : ` --only-db ${onlyDb}`
+  warn(`"holdfast restore ${at}${patterns}${db}" brings back what this overwrites.`)
 }
