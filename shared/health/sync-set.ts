@@ -52,6 +52,10 @@ export function* ofQuorumWrites(
     const commands = holders.map(server => `"holdfast cli ${server.where} quorum leave"`)
     const remedy = `If the primary has the right data, run ${commands.join(' and ')}.`
     yield problem('stale-sync-set', where, `${what}, and do not follow it.`, { remedy })
+  } else if (servers.some(server => answerOf(server)?.deployment_cache === '1')) {
+    const facts = 'Writes have stopped, because the sync set has no leader.'
+    const remedy = 'This cache goes on by itself when most of its servers run, empty if need be.'
+    yield problem('no-leader', null, facts, { remedy })
   } else if (state === 'halted') {
     const facts = `Writes have stopped: ${named('not-intact').join(', ')} may have lost confirmed writes.`
     const lacksSet = (address: string): boolean =>
