@@ -23,12 +23,13 @@ import {
   proxyIn,
   proxyOffset,
 } from '../core/local/layout.ts'
-import { proxyUrl } from '../core/local/local.ts'
+import { LocalAppliance, proxyUrl } from '../core/local/local.ts'
 import { SHARD_PROXY_OFFSET, SPANNING_WRITES } from '../core/local/shard-proxy.ts'
 import { authorityOf, tlsLines } from '../core/local/tls.ts'
 import type { Words } from '../core/local/wording.ts'
 import { flagName } from '../core/local/wording.ts'
 import { until } from '../core/operation/patience.ts'
+import { spelled } from '../core/output/hints.ts'
 import { holdsCache } from './cache.ts'
 import { stopOrphans } from './down.ts'
 import type { Supervisor } from './supervisor.ts'
@@ -152,7 +153,9 @@ export async function startProxy(supervisor: Supervisor, proxy: Program, passwor
   const look = async () => process.pid === undefined || (await isReady()) || 'it is not ready'
   if ((await attempt(until(look, { waitMs: READY_WITHIN_MS, pollMs: 25 }))) === true && process.pid) {
     failure = null
-    return `Applications connect to ${withPassword(proxyUrl(supervisor.plan)!, password)}`
+    const isHidden = password === undefined && !LocalAppliance.in(supervisor.plan.dataDirectory)!.isOpen
+    const more = isHidden ? spelled(' with a password; "holdfast url" prints the whole URL') : ''
+    return `Applications connect to ${withPassword(proxyUrl(supervisor.plan)!, password)}${more}`
   }
   await process.stop()
   return `There is no proxy, because it ${failure}; its log ends with:\n${process.lastWords(6)}`

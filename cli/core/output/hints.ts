@@ -104,7 +104,7 @@ function aimed(words: string[]): string[] {
   // A command that names no address finds the usual directory by itself.
   const isImplied = aim.data === 'data' && subcommand !== 'cluster' && !words.some(word => ADDRESS.test(word))
   const data = aim.data === undefined || isImplied ? [] : quoted('--data', aim.data)
-  if (subcommand === 'up' || subcommand === 'down') return [...words, ...data]
+  if (['up', 'down', 'url'].includes(subcommand)) return [...words, ...data]
   const flags = [...data, ...quoted(...aim.flags)]
   if (subcommand === 'cli') return [subcommand, ...flags, ...words.slice(1)]
   if (subcommand === 'cluster') {
