@@ -119,7 +119,9 @@ export class Appliance {
   commands(host: Host, lines: string[], timeoutMs: number, done: (replies: string[]) => void): void {
     const { world, operator } = this
     const port = host instanceof Machine ? SERVER_PORT : SENTINEL_PORT
-    const caller = new Caller(world.network, operator, host.host, port)
+    // The sentinels of `up` take orders only from their own machine, where its operator is.
+    const from = world.written && port === SENTINEL_PORT ? new Life(world.time, '127.0.0.1') : operator
+    const caller = new Caller(world.network, from, host.host, port)
     runTask(
       (function* () {
         const replies = yield* caller.ask(lines, timeoutMs)
