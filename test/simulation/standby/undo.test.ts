@@ -145,7 +145,8 @@ test('a merge knows what clients have deleted since the flush, whichever site wa
   const deleted = async openOther => {
     const turns = turnsSince({ terms: terms(), epoch: 4 }, openOther, await open(term), term.flushMs)
     const found = await Deletions.since(turns, true)
-    return [[...'abck'].filter(key => found.has(0, Buffer.from(key), 0, 1)).join(''), found.lack === null]
+    const isDeleted = found.after({ timeMs: term.flushMs })
+    return [[...'abck'].filter(key => isDeleted(0, Buffer.from(key), 0, 1)).join(''), found.lack === null]
   }
   expect(await deleted(open)).toEqual(['abc', true])
   expect(await deleted(async () => undefined)).toEqual(['ac', false])
