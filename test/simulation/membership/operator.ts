@@ -160,7 +160,10 @@ export class Operator {
 
   private repeat(command: (op: Operation) => Promise<unknown>): void {
     const witness = (_, words) => void (words[1] === 'FOUND' && this.onFounding())
-    void new ToolProcess(this.deployment.world, { witness }).start(() => this.untilDone(command))
+    const { world } = this.deployment
+    // The sentinels of `up` take orders only from their own machine, where its operator is.
+    const host = world.written ? '127.0.0.1' : 'operator'
+    void new ToolProcess(world, { witness, host }).start(() => this.untilDone(command))
   }
 
   private async untilDone(command: (op: Operation) => Promise<unknown>): Promise<void> {
