@@ -58,6 +58,11 @@ export class ClientState {
     return this.login !== null
   }
 
+  /** The user of its last login, or ''. */
+  get user(): string {
+    return this.login === null ? '' : this.login.length > 2 ? String(this.login[1]) : 'default'
+  }
+
   /** The name that CLIENT SETINFO has given, or ''. */
   get library(): string {
     return String(this.settings.get('LIB-NAME')?.[3] ?? '')
@@ -99,6 +104,7 @@ export class ClientState {
     this.isResp3 = other.isResp3
     this.hasOptedIn = other.hasOptedIn
     this.hasOptedOut = other.hasOptedOut
+    this.db = other.db
     this.login = other.login
     for (const [name, words] of other.settings) this.settings.set(name, words)
     if (withTracking) for (const [name, words] of other.tracking) this.tracking.set(name, words)

@@ -18,6 +18,7 @@ const PROMPT_ACK_BYTES = 1 << 20
 
 interface Owner {
   readonly willAnswer: boolean
+  readonly patience: { served(): void }
   flushSoon(): void
 }
 
@@ -100,12 +101,15 @@ export class Flow implements Holder {
   pauseForIntake(paused: boolean): void {
     this.isInLine = paused
     if (!this.isClientPaused) this.client.pause(paused)
-    if (!paused) this.owner.flushSoon()
+    if (paused) return
+    this.owner.patience.served()
+    this.owner.flushSoon()
   }
 
   /** @param source null unless the session is live */
   toClient(source: Upstream | null): void {
     const { client } = this
+    if (this.replies.areReady) this.owner.patience.served()
     this.replies.sendTo(client)
     this.count()
     if (!this.budget.intake.isIdle) this.returnPermit()
@@ -183,6 +187,7 @@ export class Flow implements Holder {
 
   pauseClient(paused: boolean): void {
     if (paused !== this.isClientPaused && !this.isInLine) this.client.pause(paused)
+    if (this.isClientPaused && !paused) this.owner.patience.served()
     this.isClientPaused = paused
   }
 

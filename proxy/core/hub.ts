@@ -3,27 +3,35 @@ import { latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
+import type { Abandonment } from '../../shared/resp/proxy-resends.ts'
 import type { Address } from '../config/directives.ts'
 import type { Budget } from './budget.ts'
+import type { Departed } from './departed.ts'
+import type { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import type { CloseReason, Stats } from './stats.ts'
 import type { Trunks } from './trunks.ts'
 
 /** Where a client connects from, and what its TLS certificate says. The servers are told this. */
-export type ClientOrigin = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
+export interface ClientOrigin extends Pick<Attachment, 'addr' | 'isRemote' | 'lacksCertificate'> {
+  readonly names: Abandonment['names']
+  /** Monotonic ms. */
+  readonly openedAt: number
+}
 
 export interface Hub<Session> {
   /** That of its shard in a cluster. */
   readonly id: string | undefined
   readonly ports: ProxyPorts
   readonly trunks: Trunks
-  readonly departed: { add(secret: string): void }
+  readonly departed: Departed
   readonly stats: Stats
   readonly deploymentId: string
   readonly primary: Address | null
   readonly usesTls: boolean
   readonly budget: Budget
   readonly reach: { isHeard: boolean }
+  readonly wakefulness: Wakefulness
   /** Monotonic ms. */
   now(): number
   /** Calls `flush` when all that has arrived is handled. */

@@ -10,6 +10,7 @@ import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefin
 import { hasShards } from '../config/directives.ts'
 import type { Backend, Host } from './backend.ts'
 import { Budget } from './budget.ts'
+import { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Room } from './room.ts'
 import { Cluster } from './shards/cluster.ts'
@@ -22,6 +23,7 @@ const WARN_AGAIN_MS = 60_000
 export class ProxyNode implements Host {
   readonly ports: ProxyPorts
   readonly stats: Stats = new Stats()
+  readonly wakefulness: Wakefulness = new Wakefulness()
   readonly backend: Backend
   readonly room: Room
   readonly budget: Budget
@@ -96,6 +98,7 @@ export class ProxyNode implements Host {
       names: { CN: client.certificateNames('CN'), URI: client.certificateNames('URI') },
       isRemote: unixPath === null && !isLoopback(client.remoteHost ?? ''),
       lacksCertificate: this.usesTls && !isCertified,
+      openedAt: this.now(),
     })
   }
 
@@ -126,6 +129,8 @@ export class ProxyNode implements Host {
   }
 
   private readonly flush = (): void => {
+    const wakingMs = this.wakefulness.wakingMs(this.now())
+    if (wakingMs > 0) return void this.ports.timers.after(wakingMs, this.flush)
     this.ports.batch.open()
     for (const holder of this.toFlush) holder.flush()
     this.toFlush = []
@@ -138,6 +143,7 @@ export class ProxyNode implements Host {
     this.room.tick()
     budget.intake.tick(budget.isTight)
     const [now, holdMs] = [this.now(), this.store.number('hold-timeout')]
+    this.wakefulness.wakingMs(now)
     backend.tick(now, holdMs, isReview)
     for (const { notices } of backend.sessions) notices.tick(now, holdMs)
     if (isReview) {

@@ -104,6 +104,10 @@ export class Replies {
     return null
   }
 
+  get areReady(): boolean {
+    return this.ready > 0
+  }
+
   /** Whether all that may leave has left, and it has ended with a whole value. */
   get isBetweenValues(): boolean {
     return this.ready === 0 && !this.isTorn && this.requests.count < this.requests.opaqueFrom

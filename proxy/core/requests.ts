@@ -7,6 +7,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
+import { digestOf } from '../../shared/resp/proxy-resends.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { BAD, REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
 import type { ClientState } from './client-state.ts'
@@ -21,6 +22,10 @@ const KEPT_MAX = 64 << 20
 const IN_FLIGHT_MAX = 1 << 20
 const NOTABLE_BYTES_MAX = 16 << 20
 const DOUBTS_MAX = 128
+/** Of so many requests that a client has given up on, a resend is recognised. */
+const DIGESTS_MAX = 16_384
+/** What a library, or a proxy before shards, sends beside settings before the application's first request. */
+const HANDSHAKE = /^(PING|ECHO|INFO|ROLE|COMMAND|CONFIG|CLUSTER|SCRIPT|PROXY|ASKING)$/
 const CONTAINERS = /^(acl|client|config|function|script|slowlog|memory|xinfo)$/
 
 export class Requests {
@@ -38,6 +43,8 @@ export class Requests {
   multi = 0
   /** The number of the last WAIT or WAITAOF. */
   lastWait = 0
+  /** The number of the first one after the handshake. */
+  private firstOwn = 0
   readonly bytes: ByteQueue = new ByteQueue(true)
   /** The places of the first byte that is kept, is unsent, is unanswered, and follows MULTI. */
   private keptAt = 0
@@ -103,6 +110,11 @@ export class Requests {
     return this.neededAt >= this.keptAt
   }
 
+  /** Whether its client has had no reply about data. */
+  get isFresh(): boolean {
+    return this.firstOwn === 0 || (this.multi || this.answered + 1) <= this.firstOwn
+  }
+
   private get neededAt(): number {
     return this.multi > 0 ? this.multiAt : this.answeredAt
   }
@@ -143,6 +155,8 @@ export class Requests {
     if (this.count - this.answered === this.ends.length) this.grow()
     this.ends[++this.count & (this.ends.length - 1)] = end
     const kind = kindOf(args)
+    if (this.firstOwn === 0 && kind !== 'setting' && !HANDSHAKE.test(args.keyword(0)))
+      this.firstOwn = this.count
     if (kind !== undefined && this.opaqueFrom > 0) this.note(kind, args)
   }
 
@@ -224,6 +238,7 @@ export class Requests {
     this.bytes.drop(this.bytes.length)
     this.keptAt = this.answeredAt
     this.count = this.answered
+    if (this.isFresh) this.firstOwn = 0
     this.lastWait = Math.min(this.lastWait, this.answered)
     this.multi = this.notableBytes = 0
     this.notables.clear()
@@ -252,16 +267,40 @@ export class Requests {
     if (this.sent === this.answered) return {}
     if (!this.areKept) return { [ANY_COMMAND]: this.sent }
     const found = new Map<string, number>()
-    const parser = new RequestParser()
-    const bytes = this.between(this.neededAt, this.sentAt)
-    parser.feed(bytes, bytes.length)
-    for (let number = (this.multi || this.answered) + 1; parser.next() === REQUEST; number++) {
-      const { args } = parser
+    for (const [number, args] of this.inDoubt()) {
       const name = lowerCase(args.text(0, 64))
       const sub = args.argc > 1 && CONTAINERS.test(name) ? `|${lowerCase(args.text(1, 16))}` : ''
       const fits = found.size < DOUBTS_MAX && /^[\w.|-]{1,63}$/.test(name + sub)
       found.set(fits ? name + sub : ANY_COMMAND, Math.max(number, this.answered + 1))
     }
     return Object.fromEntries(found)
+  }
+
+  /** See `Abandonment`. */
+  digests(): [number, string][] {
+    const found: [number, string][] = []
+    let { db } = this.state
+    let queue: Args[] | null = this.multi > 0 ? [] : null
+    for (const [number, args] of this.areKept ? this.inDoubt() : []) {
+      const name = args.keyword(0)
+      queue?.push(args.clone())
+      if (name === 'SELECT' && args.argc === 2) db = args.integer(1)
+      if (name === 'MULTI') queue ??= []
+      else if (name === 'DISCARD') queue = null
+      else if (queue === null || name === 'EXEC') {
+        if (found.push([number, digestOf(db, this.state.isResp3, queue ?? [args])]) === DIGESTS_MAX) break
+        queue = null
+      }
+    }
+    return found
+  }
+
+  /** Those that were sent and may have run without a reply, with their numbers. */
+  private *inDoubt(): Generator<[number, Args]> {
+    const parser = new RequestParser()
+    const bytes = this.between(this.neededAt, this.sentAt)
+    parser.feed(bytes, bytes.length)
+    for (let number = (this.multi || this.answered) + 1; parser.next() === REQUEST; number++)
+      yield [number, parser.args]
   }
 }

@@ -12,6 +12,7 @@ import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
 import { timeoutMsOf } from './notable.ts'
 import { Notices } from './notices.ts'
 import { Outcomes } from './outcomes.ts'
+import { Patience } from './patience.ts'
 import { Replies } from './replies.ts'
 import { Requests } from './requests.ts'
 import { Restoration } from './restoration.ts'
@@ -36,6 +37,7 @@ export abstract class SessionFront implements ConnectionEvents {
   readonly suspects: Suspects
   readonly flow: Flow
   readonly notices: Notices
+  readonly patience: Patience
   protected readonly hub: Hub<SessionFront>
   protected readonly client: Peer
   /** In front of a cluster, this is the same object as `client`: the leg. */
@@ -60,6 +62,7 @@ export abstract class SessionFront implements ConnectionEvents {
   protected hasQuit = false
   /** Servers may have an entry for it that no PROXY END has removed. */
   protected mayHaveEntry = false
+  protected wasRecorded = false
   private isFlushDue = false
 
   constructor(hub: Hub<SessionFront>, client: Peer, origin: ClientOrigin, relay: Relay | null = null) {
@@ -73,6 +76,7 @@ export abstract class SessionFront implements ConnectionEvents {
     this.secret = hub.ports.random.hex(SECRET_CHARS)
     this.suspects = new Suspects(this.requests, 1 + Number.parseInt(hub.ports.random.hex(12), 16))
     this.restoration = new Restoration(this.requests, this.replies, this.state, hub)
+    this.patience = new Patience(hub)
     this.flow = new Flow(this, client, this.requests, this.replies, hub.budget)
     this.notices = new Notices(this, client)
     this.heldAt = hub.now()
@@ -145,6 +149,7 @@ export abstract class SessionFront implements ConnectionEvents {
   data(chunk: Uint8Array, n: number): void {
     if (this.ending !== null) return
     const { count } = this.requests
+    this.patience.heard()
     this.requests.add(chunk, n)
     this.hub.stats.requests += this.requests.count - count
     this.flow.fromClient(this.requests.count > count)
@@ -156,6 +161,7 @@ export abstract class SessionFront implements ConnectionEvents {
   /** A relay's `data`. */
   submit(args: Args): void {
     if (this.phase !== 'live' && !this.needsPrimary) this.heldAt = this.hub.now()
+    this.patience.heard()
     this.requests.addWhole(args)
     if (this.requests.unsentBytes > WINDOW) this.flush()
     else this.flushSoon()
@@ -188,6 +194,7 @@ export abstract class SessionFront implements ConnectionEvents {
 
   /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
   ended(): boolean {
+    if (this.hasGivenUp) this.giveUp()
     this.ending = 'client'
     if (this.phase === 'live' || this.isArriving) this.flush()
     else this.close('client')
@@ -221,8 +228,38 @@ export abstract class SessionFront implements ConnectionEvents {
   }
 
   readonly closed = (): void => {
+    if (this.hasGivenUp) return this.giveUp()
     this.flush()
     this.close('client')
+  }
+
+  /** For a client that leaves. One that closed its side at once, or reads slowly, has not waited in vain. */
+  private get hasGivenUp(): boolean {
+    const isWaiting = this.awaitsReply && this.relay === null && this.client.pending() === 0
+    return isWaiting && this.ending !== 'client' && this.patience.isExhausted
+  }
+
+  /** Its client has timed out, so what has not run is cancelled. */
+  giveUp(): void {
+    if (this.phase === 'closed') return
+    this.upstream?.close(true)
+    this.reportDoubts()
+    this.outcomes.resumeToken = ''
+    this.close('client')
+  }
+
+  /** The client will get no replies to the requests that may have run. The primary keeps them for a resend. */
+  private reportDoubts(): void {
+    const { hub, origin, outcomes, requests, secret } = this
+    const { answered, opaqueFrom, sent } = requests
+    const digests =
+      outcomes.resumeToken !== '' && answered < sent && sent < opaqueFrom ? requests.digests() : []
+    if (digests.length === 0) return
+    const { addr, names } = origin
+    const session = { secret, ticket: outcomes.resumeToken, answered, addr, names, user: this.state.user }
+    hub.departed.abandon({ ...session, requests: digests }, hub.now() - this.patience.waitedMs)
+    outcomes.resumeToken = ''
+    this.wasRecorded = false
   }
 
   refused(error: string): void {
@@ -247,10 +284,11 @@ export abstract class SessionFront implements ConnectionEvents {
     this.notices.sending()
     this.replies.sendTo(client)
     this.flow.end()
+    if (reason !== 'client') this.reportDoubts()
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')
     this.upstream = null
-    if (this.mayHaveEntry) hub.departed.add(this.secret)
+    if (this.wasRecorded) hub.departed.add(this.secret, !this.mayHaveEntry)
     this.enter('closed')
     const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
     if (this.relay === null) endClient(hub, client, this.origin, ending)

@@ -3,6 +3,7 @@ import type { Address } from '../config/directives.ts'
 import type { Budget } from './budget.ts'
 import { Departed } from './departed.ts'
 import type { Hub } from './hub.ts'
+import type { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
 import type { Session } from './session.ts'
@@ -22,6 +23,7 @@ export interface Common {
   /** Whether its links have TLS, by certificates or by a key. */
   readonly encrypts: boolean
   readonly deploymentId: string
+  readonly wakefulness: Wakefulness
   readonly inOneTurn: (deliver: () => void) => void
   /** Monotonic ms. */
   now(): number
@@ -40,7 +42,8 @@ export class Shard implements Hub<Session> {
   readonly usesTls: boolean
   readonly reach: Reach
   readonly trunks: Trunks
-  readonly departed: Departed = new Departed()
+  readonly departed: Departed
+  readonly wakefulness: Wakefulness
   readonly sessions: Set<Session> = new Set()
   /** Those that are not live. */
   readonly waiting: Set<Session> = new Set()
@@ -68,6 +71,8 @@ export class Shard implements Hub<Session> {
     this.reach = new Reach(proxy.ports)
     // In a cluster the replies wait for the end of the round, so that those of several shards leave together.
     this.trunks = new Trunks(proxy.ports, proxy.encrypts || id !== undefined ? null : proxy.inOneTurn)
+    this.departed = new Departed(this)
+    this.wakefulness = proxy.wakefulness
     this.upAt = proxy.now()
   }
 
@@ -105,6 +110,7 @@ export class Shard implements Hub<Session> {
     keep(this.preceding, isWaiting && phase !== 'restored' && session.goesFirst)
     if (phase === 'parked') this.retrySoon()
     if (phase !== 'restored') return
+    this.departed.served()
     this.isServing = this.parked.size > 0
     if (this.preceding.size === 0) this.release()
     else if (this.restored.size === 1) this.ports.timers.after(PRECEDENCE_MS, () => this.release())
@@ -134,6 +140,7 @@ export class Shard implements Hub<Session> {
     this.primary = primary
     this.reach.isHeard = true
     this.upAt = this.now()
+    this.departed.moved()
     for (const session of this.sessions) session.moved()
   }
 
@@ -152,7 +159,7 @@ export class Shard implements Hub<Session> {
     const isNeeded = mustProbe || this.sessions.values().some(({ needsPrimary }) => needsPrimary)
     this.isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
     this.trunks.tick()
-    if (this.primary !== null) this.departed.report(this.trunks, this.primary)
+    this.departed.review(holdMs)
     for (const session of this.sessions) session.tick(now, holdMs, this.isLost || now - this.upAt >= holdMs)
   }
 }

@@ -1,7 +1,7 @@
 /** One connection to a server for one client: dials, attaches, and then passes bytes both ways. */
 import { copyBytes } from '../../shared/bytes/copy.ts'
 import { digits, writeInteger } from '../../shared/bytes/integer.ts'
-import { latin1Bytes } from '../../shared/bytes/text.ts'
+import { copyOf, latin1Bytes } from '../../shared/bytes/text.ts'
 import { viewedBuffer } from '../../shared/bytes/view.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { DialEvents } from '../../shared/ports/dial.ts'
@@ -39,6 +39,8 @@ export interface Welcome {
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
 export interface UpstreamEvents {
+  /** For how long what arrives now has to wait. */
+  readonly delayMs: number
   /** Null from a server without PROXY: Redis or Valkey. */
   attached(welcome: Welcome | null): void
   received(chunk: Uint8Array, n: number): void
@@ -63,6 +65,8 @@ export class Upstream {
   private isLoopback = false
   /** Null once it is attached. */
   private parser: ReplyParser | null = null
+  /** The events that wait for `delayMs`. */
+  private delayed: (() => void)[] | null = null
   private readonly hub: { readonly ports: ProxyPorts; readonly trunks: Trunks }
   private readonly wish: Attachment
   private readonly events: UpstreamEvents
@@ -90,11 +94,15 @@ export class Upstream {
       },
       data: (chunk, n) => {
         if (!isCurrent()) return
-        if (this.parser === null) this.events.received(chunk, n)
-        else this.parse(chunk, n)
+        const delayMs = this.delayed === null ? this.events.delayMs : 0
+        if (delayMs > 0) this.delay(delayMs)
+        if (this.delayed === null) return this.take(chunk, n)
+        const copy = copyOf(chunk, 0, n)
+        this.delayed.push(() => isCurrent() && this.take(copy, n))
       },
       closed: reason => {
         if (!isCurrent()) return
+        if (this.delayed !== null) return void this.delayed.push(() => events.closed(reason))
         this.isBroken = reason !== NO_TRUNK
         if (this.isBroken) this.events.lost(reason)
         else this.transport = this.dial(false)
@@ -105,6 +113,19 @@ export class Upstream {
       ? trunks.dial(this.address, events)
       : ports.dial(this.address, events, this.isAnonymous ? 'anonymous' : undefined)
     return transport
+  }
+
+  private delay(ms: number): void {
+    const delayed: (() => void)[] = (this.delayed = [])
+    this.hub.ports.timers.after(Math.ceil(ms), () => {
+      this.delayed = null
+      for (const act of delayed) act()
+    })
+  }
+
+  private take(chunk: Uint8Array, n: number): void {
+    if (this.parser === null) this.events.received(chunk, n)
+    else this.parse(chunk, n)
   }
 
   private parse(chunk: Uint8Array, n: number): void {

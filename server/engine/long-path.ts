@@ -75,7 +75,7 @@ export class LongPath {
   pass(client: Client, entry: CommandEntry, args: Args, again: boolean): void {
     const { link } = client
     const checked = this.gates.check(client, entry, args)
-    const verdict = link !== null && checked === 'run' ? link.admits(entry, args) : checked
+    const verdict = link !== null && checked === 'run' ? link.admits(entry, args, again) : checked
     const { clients } = this.server
     // The client hears of the keys that the checks have evicted before it gets its reply.
     if (clients.own.length > 0) clients.settle()
@@ -84,6 +84,7 @@ export class LongPath {
       const throttle = this.server.buffers.isTight ? this.engine.backpressure.throttle : null
       if (throttle?.takes(client, entry, args, again)) return
       link?.runs(entry)
+      if (!again && link?.answersResend(entry, args)) return
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
       if (this.router?.stats.enabled) this.router.stats.call(this.engine, client, entry, args, again)

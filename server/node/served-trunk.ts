@@ -5,6 +5,8 @@
  * A circuit costs its peer only eight bytes. So a trunk is *anonymous* until the proxy or a client has logged
  * in on it, and beyond one circuit each, such trunks share a small part of the free places.
  */
+import { copyOf } from '../../shared/bytes/text.ts'
+import { withView } from '../../shared/bytes/view.ts'
 import { type Client, clientState } from '../../shared/client/client.ts'
 import type { AcceptPolicy } from '../../shared/net/accept-policy.ts'
 import { IN_TRANSIT_BYTES } from '../../shared/net/holding-connection.ts'
@@ -15,6 +17,7 @@ import { Trunk } from '../../shared/net/trunk/trunk.ts'
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { Timer } from '../../shared/ports/timers.ts'
 import { CROWDED } from '../../shared/resp/proxy-protocol.ts'
+import { PATIENCE_MS } from '../../shared/resp/proxy-resends.ts'
 import type { Engine } from '../engine/engine.ts'
 import type { Turns } from '../scheduler/turns.ts'
 
@@ -24,6 +27,8 @@ const IDLE_MAX_S = 60
 const PORTS = 32_767
 /** So many places stay free for each circuit of the anonymous trunks. */
 const FREE_PER_ANONYMOUS = 10
+/** A trunk is not read ahead for more rounds of the event loop. */
+const GATHER_ROUNDS = 16
 const CROWDED_REPLY = Buffer.from(`-${CROWDED}\r\n`)
 
 /** What the trunks of a server have in common. */
@@ -68,6 +73,8 @@ class ServedTrunk implements ConnectionEvents {
   private release: () => void
   private idleS = 0
   private isAnonymous = true
+  private heardAt = Number.POSITIVE_INFINITY
+  private gathered: Uint8Array[] | null = null
 
   constructor(exchange: Exchange, origin: Client) {
     const { logger, outbox } = exchange.engine.server
@@ -87,7 +94,35 @@ class ServedTrunk implements ConnectionEvents {
   }
 
   data(chunk: Uint8Array, n: number): void {
-    this.exchange.turns.receiveShared(this.origin, chunk, n, this.deliver)
+    const { turns } = this.exchange
+    const now = turns.nowMs()
+    if (now - this.heardAt >= PATIENCE_MS && this.gathered === null) {
+      this.gathered = []
+      turns.timers.soon(() => this.gather(0, GATHER_ROUNDS))
+    }
+    this.heardAt = now
+    if (this.gathered === null) turns.receiveShared(this.origin, chunk, n, this.deliver)
+    else this.gathered.push(copyOf(chunk, 0, n))
+  }
+
+  /**
+   * After a silence, which may have been this server's own pause, the trunk is read to its end before anything
+   * runs. A request whose client has given up meanwhile is followed by its cancellation.
+   */
+  private gather(chunks: number, rounds: number): void {
+    const { gathered } = this
+    const { turns } = this.exchange
+    if (gathered === null) return
+    if (gathered.length > chunks && rounds > 0) {
+      const { length } = gathered
+      return turns.timers.soon(() => this.gather(length, rounds - 1))
+    }
+    const bytes = withView(Buffer.concat(gathered))
+    this.gathered = null
+    turns.receiveShared(this.origin, bytes, bytes.length, (chunk, n) => {
+      this.trunk.cancelAhead(chunk)
+      this.deliver(chunk, n)
+    })
   }
 
   private readonly deliver = (chunk: Uint8Array, n: number): void => {
@@ -152,6 +187,7 @@ class ServedTrunk implements ConnectionEvents {
   }
 
   closed(): void {
+    this.gather(0, 0)
     this.timer.cancel()
     this.trunk.closed(null)
     this.release()

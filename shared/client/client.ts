@@ -163,9 +163,11 @@ export interface ProxiedClient {
   /** Whether the request is left to the next primary, after this verdict of the checks. */
   turnsAway(verdict: string | { error: string }, isWaiting: boolean): boolean
   /** The verdict on a request that the checks would let run. */
-  admits(entry: CommandEntry, args: Args): 'run' | { error: string }
+  admits(entry: CommandEntry, args: Args, isWaiting: boolean): 'run' | 'postpone' | { error: string }
   /** Its command is about to run. */
   runs(entry: CommandEntry): void
+  /** Whether it has got the reply to an equal request whose client gave up, and so does not run. */
+  answersResend(entry: CommandEntry, args: Args): boolean
   /** That command, or one inside it, has replied with so many bytes. Its change is not logged yet. */
   ran(entry: CommandEntry, args: Args, size: number): void
   /** What the server writes between these two calls belongs to its reply. */

@@ -38,6 +38,8 @@ export interface Attachment {
   readonly isMirror?: boolean | undefined
   /** The age of the client's login at another shard, whose password holds even if it has been removed. */
   readonly loginAgeMs?: number | undefined
+  /** The age of the client's connection, unless it has had a reply about data: then it resends nothing. */
+  readonly freshMs?: number | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean

@@ -20,6 +20,7 @@ interface Owner {
   readonly queuedBytes: number
   /** Whether it waits for a server. */
   readonly isBusy: boolean
+  readonly patience: { served(): void }
   flushSoon(): void
 }
 
@@ -69,6 +70,7 @@ export class Backpressure implements Holder {
 
   pauseForIntake(paused: boolean): void {
     this.isInLine = paused
+    if (!paused) this.owner.patience.served()
     if (!this.isPaused) this.client.pause(paused)
   }
 
@@ -112,6 +114,7 @@ export class Backpressure implements Holder {
 
   private pause(paused: boolean): void {
     if (paused !== this.isPaused && !this.isInLine) this.client.pause(paused)
+    if (this.isPaused && !paused) this.owner.patience.served()
     this.isPaused = paused
   }
 

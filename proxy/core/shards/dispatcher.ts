@@ -9,6 +9,7 @@ import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
 import { type ClientOrigin, type Ending, endClient } from '../hub.ts'
 import { Notices } from '../notices.ts'
+import { Patience } from '../patience.ts'
 import { INVALIDATE_ALL } from '../session.ts'
 import type { CloseReason } from '../stats.ts'
 import { Backpressure } from './backpressure.ts'
@@ -39,6 +40,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   readonly flow: Backpressure
   readonly notices: Notices
   caching: Args | null = null
+  readonly patience: Patience
   private readonly router: Router
   private readonly client: Accepted
   private readonly origin: ClientOrigin
@@ -67,6 +69,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.state = new ClientState(() => shards.host.now())
     this.legs = new Legs(shards, origin, clientId, this.state, this)
     this.router = new Router(this)
+    this.patience = new Patience(shards.host)
     this.flow = new Backpressure(this, client, shards.host.budget)
     this.notices = new Notices(this, client)
   }
@@ -124,6 +127,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     const { stats } = this.shards.host
     const { requests } = stats
     this.idleS = 0
+    this.patience.heard()
     this.input.feed(chunk, n)
     this.pump()
     if (this.isClosed) return
@@ -169,7 +173,10 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     if (!this.isClosed) this.pump()
     if (this.isClosed) return
     const wasThrottled = flow.isThrottled
-    if (output.bytes.length > 0) this.notices.sending()
+    if (output.bytes.length > 0) {
+      this.notices.sending()
+      this.patience.served()
+    }
     output.sendTo(this.client)
     flow.adjust()
     if ((wasThrottled || output.taskReplies.isReady) && !flow.isThrottled) this.flushSoon()
@@ -392,6 +399,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
    * The client has closed its side. As on a server, it still gets the replies to requests that do not block.
    */
   ended(): boolean {
+    this.noticeTimeout()
     this.ending = 'client'
     this.flushSoon()
     return true
@@ -408,7 +416,16 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     else if (!this.input.hasMore) this.close({ reason: this.ending!, trouble: '' })
   }
 
-  readonly closed = (): void => this.close({ reason: 'client', trouble: '' })
+  readonly closed = (): void => {
+    this.noticeTimeout()
+    this.close({ reason: 'client', trouble: '' })
+  }
+
+  /** For a client that leaves; see `SessionFront.hasGivenUp`. */
+  private noticeTimeout(): void {
+    const isWaiting = this.isBusy && this.ending !== 'client' && this.client.pending() === 0
+    if (isWaiting && this.patience.isExhausted) this.close({ reason: 'client', trouble: '' }, true)
+  }
 
   refused(error: string): void {
     this.close({ reason: 'refused', trouble: error, error: this.isBusy ? undefined : error })
@@ -420,10 +437,12 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.client.destroy()
   }
 
-  close(ending: Ending): void {
+  /** @param mayResend the client may send the requests without a reply again */
+  close(ending: Ending, mayResend: boolean = ending.reason !== 'client'): void {
     if (this.isClosed) return
     this.isClosed = true
     this.ending = ending.reason
+    if (mayResend) for (const leg of this.legs.all()) if (leg.calls.length > 0) leg.giveUp()
     this.legs.dropAll()
     this.client.cork?.()
     this.notices.sending()

@@ -88,6 +88,11 @@ export class Leg implements Peer, Relay {
     this.session.drain()
   }
 
+  giveUp(): void {
+    this.isClosed = true
+    this.session.giveUp()
+  }
+
   close(): void {
     this.isClosed = true
     this.session.closed()

@@ -5,6 +5,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { isLocal } from '../../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { parsed } from '../../../shared/replication/schema.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import {
@@ -14,9 +15,11 @@ import {
   RECOVERED_BYTES_MAX,
   SECRET_CHARS,
 } from '../../../shared/resp/proxy-protocol.ts'
+import { abandonment } from '../../../shared/resp/proxy-resends.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
 import { MAY_LOG } from '../../engine/proxied/recorder.ts'
 import { Refusals } from '../../engine/proxied/refusals.ts'
+import { keyOf } from '../../engine/proxied/resends/abandoned.ts'
 import { EVERYTHING } from '../../log/commit.ts'
 import { followRecipe } from '../../log/recipe.ts'
 import { PART } from '../../log/reply-parts.ts'
@@ -46,8 +49,9 @@ export function runProxy(ctx: NodeContext, args: Args): void {
     client.link.expectedSlots = args.text(2)
     return reply.ok()
   }
-  if (SHARD_VERBS.includes(args.keyword(1)) && client.link === null) {
-    if (mayRun(ctx, 'proxy')) return answerAboutShards(ctx, args)
+  const abandons = args.argc === 3 && args.is(1, 'ABANDON')
+  if ((abandons || SHARD_VERBS.includes(args.keyword(1))) && client.link === null) {
+    if (mayRun(ctx, 'proxy')) return abandons ? abandon(ctx, args.text(2)) : answerAboutShards(ctx, args)
     const isAnonymous = client.has(clientState.unauthenticated)
     return reply.error(isAnonymous ? errors.noAuth : `NOPERM User ${client.user} may not run PROXY`)
   }
@@ -65,9 +69,48 @@ function idOf(secret: string): string {
 
 /** The sessions with these secrets have ended. */
 function forget({ node, reply }: NodeContext, secrets: string): void {
+  const links = node.replication.wiring.engine.proxyLinks
   for (let at = 0; at < secrets.length; at += SECRET_CHARS)
-    node.replication.wiring.engine.proxyLinks.end(idOf(secrets.slice(at, at + SECRET_CHARS)))
+    links.end(idOf(secrets.slice(at, at + SECRET_CHARS)))
   reply.ok()
+}
+
+/** A session has ended without the replies to these requests. Those that have run are kept for a resend. */
+function abandon(ctx: NodeContext, json: string): void {
+  const { host, node, reply, server } = ctx
+  const left = parsed(json, abandonment)
+  if (left === null) return reply.error(errors.syntax)
+  const links = node.replication.wiring.engine.proxyLinks
+  const [id, setId] = [idOf(left.secret), links.reign.setId()]
+  const error = unreadiness(ctx, true) ?? (server.authority.may('write') ? null : 'TRYAGAIN It is paused')
+  if (error !== null) {
+    links.awaited.add(id)
+    return reply.error(error)
+  }
+  links.awaited.begin(links.reign.historyId())
+  links.open.get(id)?.supersede()
+  const entry = left.ticket.split(':')[0] === setId ? server.sessionTable.entries.get(id) : undefined
+  const replies = entry?.after(left.answered, largeReplies(server.sessionTable, id)) ?? []
+  const names = left.names[server.store.text('tls-auth-clients-user') as 'CN' | 'URI'] ?? []
+  const user = left.user || (names.find(name => host.users.get(name)?.enabled) ?? 'default')
+  for (const [number, digest] of left.requests) {
+    if (entry === undefined || number > entry.last) break
+    links.abandoned.keep(keyOf(setId, left.addr, user, digest), `${id}${number}`, {
+      sentAt: ctx.now - left.ageMs,
+      offset: entry.offset,
+      isLast: number === entry.last,
+      reply: replies[number - left.answered - 1] ?? Buffer.alloc(0),
+    })
+  }
+  links.end(id)
+  awaitCommit(ctx)
+  reply.ok()
+}
+
+/** What the log has, and what it lacks, is final only when its end is committed. */
+function awaitCommit({ client, server }: NodeContext): void {
+  client.awaited = EVERYTHING
+  client.logged = server.replicationLog.end
 }
 
 function readAttachment(text: string): Attachment | null {
@@ -92,6 +135,7 @@ function readAttachment(text: string): Attachment | null {
       wish.attempt,
       wish.answered,
       wish.loginAgeMs ?? 0,
+      wish.freshMs ?? 0,
       ...Object.values(wish.doubts),
     ]
     return texts.every(each => typeof each === 'string') && numbers.every(Number.isSafeInteger) ? wish : null
@@ -100,7 +144,8 @@ function readAttachment(text: string): Attachment | null {
   }
 }
 
-function refusal({ client, host, node, server }: NodeContext, wish: Attachment): string | null {
+function refusal(ctx: NodeContext, wish: Attachment): string | null {
+  const { client, host, node, server } = ctx
   const { store } = server
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
   if (wish.version < PROXY_VERSION) return 'DENIED This proxy is older than Holdfast 0.7.0: upgrade it'
@@ -116,13 +161,22 @@ function refusal({ client, host, node, server }: NodeContext, wish: Attachment):
     return 'DENIED The server is in protected mode: without a password it accepts only clients on loopback'
   if (wish.lacksCertificate && store.text('tls-auth-clients') === 'yes')
     return 'DENIED The server demands a client certificate (tls-auth-clients)'
+  // A new session may only want to log in, and ask for the nodes. After a request with a key, it waits here.
+  return unreadiness(ctx, hasDoubts(wish), wish.attempt > 1)
+}
+
+/** Why this server cannot speak for the primary now. */
+function unreadiness(
+  { node, server }: NodeContext,
+  asksForOutcomes: boolean,
+  needsCluster = false,
+): string | null {
   const { authority } = server
   if (server.loading || node.replication.isReplica()) return 'TRYAGAIN It is loading, or is no primary'
-  // A new session may only want to log in, and ask for the nodes. After a request with a key, it waits here.
-  if (node.cluster?.topology.isUp === false && wish.attempt > 1) return 'TRYAGAIN The cluster is down'
+  if (needsCluster && node.cluster?.topology.isUp === false) return 'TRYAGAIN The cluster is down'
   if (authority.state === 'fenced') return `TRYAGAIN ${authority.reason}`
   if (node.pairing.site?.hold) return `TRYAGAIN Its site is not serving: ${node.pairing.site.hold}`
-  if (server.busy !== null) return hasDoubts(wish) ? 'TRYAGAIN A script is running' : null
+  if (server.busy !== null) return asksForOutcomes ? 'TRYAGAIN A script is running' : null
   const isStuck = node.replication.wiring.gates.quorum?.writesRefused()
   if (isStuck || authority.state === 'unconfirmed') return 'TRYAGAIN It has no quorum'
   return node.replication.wiring.engine.proxyLinks.awaitsTable
@@ -142,6 +196,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const old = links.open.get(id)
   if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
   old?.supersede()
+  links.awaited.begin(links.reign.historyId())
   if (links.killed.has(id)) {
     // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
     if (!hasDoubts(wish)) links.end(id)
@@ -169,11 +224,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const confirms = commit.rule?.applies(client) ?? false
   // The next primary would not know a resume token that is older than its table.
   const isTableNew = confirms && commit.offset <= server.sessionTable.completeFrom
-  // What the log has, and what it lacks, is final only when its end is committed.
-  if (setId !== '' && (hasDoubts(wish) || isTableNew)) {
-    client.awaited = EVERYTHING
-    client.logged = server.replicationLog.end
-  }
+  if (setId !== '' && (hasDoubts(wish) || isTableNew)) awaitCommit(ctx)
   reply.array(8)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(link.isBelieved))

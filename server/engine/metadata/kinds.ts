@@ -30,6 +30,7 @@ export type Kind =
   | 'script'
   | 'script-copy'
   | 'kept-login'
+  | 'abandoned'
   | 'index'
   | 'index-alias'
   | 'index-synonym'
@@ -74,6 +75,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'script-copy': { version: 1, isOfShard: false },
   /** server/engine/proxied/kept-logins.ts */
   'kept-login': { version: 1, isOfShard: true },
+  /** server/engine/proxied/resends/abandoned.ts */
+  abandoned: { version: 1, isOfShard: true },
   /** These four: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },

@@ -1,7 +1,7 @@
 /** The connections of proxies on this server, and the trailers that they add to the log. */
 
 import type { ProxiedClient } from '../../../shared/client/client.ts'
-import { NO_SESSION, RELEASED_MIN, Replies } from '../../log/session-table.ts'
+import { NO_SESSION, Replies } from '../../log/session-table.ts'
 import { logsMessages } from '../admission/quiet-log.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
@@ -10,6 +10,8 @@ import type { Waiting } from '../waiting/waiting.ts'
 import { Batch } from './batch.ts'
 import { KeptLogins, type OpenSession } from './kept-logins.ts'
 import { Feeds } from './messages/feeds.ts'
+import { AbandonedRequests } from './resends/abandoned.ts'
+import { AwaitedSessions } from './resends/awaited.ts'
 import { RunningRequest } from './running-request.ts'
 
 const KILLED_MAX = 65_536
@@ -46,6 +48,8 @@ export class ProxyLinks {
   readonly feeds: Feeds
   readonly batch: Batch
   readonly keptLogins: KeptLogins
+  readonly abandoned: AbandonedRequests
+  readonly awaited: AwaitedSessions
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
   /** The sessions that this server has last closed on purpose. */
@@ -56,7 +60,7 @@ export class ProxyLinks {
   private tidiedAt = 0
   private tidiedTo = 0
   private tidyings = 0
-  /** For how many seconds sessions with many replies have had no connection to this primary. */
+  /** For how many seconds sessions with replies have had no connection to this primary. */
   private absentS = new Map<string, number>()
 
   constructor(ctx: ServerContext, propagation: Propagation, waiting: Waiting) {
@@ -66,6 +70,8 @@ export class ProxyLinks {
     this.waiting = waiting
     this.batch = new Batch(ctx.server, propagation)
     this.keptLogins = new KeptLogins(ctx.server)
+    this.abandoned = new AbandonedRequests(ctx.server)
+    this.awaited = new AwaitedSessions(ctx.server)
     this.feeds = new Feeds(ctx.server, waiting)
   }
 
@@ -81,6 +87,7 @@ export class ProxyLinks {
     this.checkedIn = setId
     if (keyspace.state.steadyNow - this.tidiedAt < TIDY_MS) return
     for (const link of this.open.values()) link.tidy()
+    this.abandoned.prune()
     if (++this.tidyings % SWEEP_S === 0) this.releaseAbandoned()
     this.tidiedAt = keyspace.state.steadyNow
     this.tidiedTo = replicationLog.end
@@ -92,14 +99,14 @@ export class ProxyLinks {
     const before = this.absentS
     this.absentS = new Map()
     if (!authority.may('write')) return
-    for (const [id, { bytes, last }] of sessionTable.entries) {
-      if (this.open.has(id) || (bytes.length < RELEASED_MIN && !sessionTable.parts.sessions.has(id))) continue
+    for (const [id, { first, last }] of sessionTable.entries) {
+      if (this.open.has(id) || (first > last && !sessionTable.parts.sessions.has(id))) continue
       const seconds = before.get(id) ?? 0
       if (seconds < ABANDONED_S || !this.release(id, last)) this.absentS.set(id, seconds + SWEEP_S)
     }
   }
 
-  /** Frees the large replies of a session on all members, if it has gone quiet. Returns whether it has. */
+  /** Frees the replies of a session on all members, if it has gone quiet. Returns whether it has. */
   release(id: string, acked: number): boolean {
     const entry = this.server.sessionTable.entries.get(id)
     if (entry === undefined || acked < entry.last || entry.offset > this.tidiedTo) return false
@@ -142,6 +149,7 @@ export class ProxyLinks {
 
   /** The session's entry is no longer needed. */
   end(id: string): void {
+    this.awaited.delete(id)
     if (this.server.sessionTable.entries.has(id)) this.logAlone(id)
   }
 

@@ -1,9 +1,9 @@
 /** The requests of a resumed session that get an error instead of running (proxy/core/suspects.ts). */
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
-import { sha1Into } from '../../../shared/bytes/sha1.ts'
 import type { Queued } from '../../../shared/client/client.ts'
 import { type CommandEntry, flagBit, READS } from '../../../shared/command/entry.ts'
 import type { Args } from '../../../shared/resp/args.ts'
+import { hexDigest } from '../../../shared/resp/proxy-resends.ts'
 import { MAY_LOG } from './recorder.ts'
 
 const SUSPECT = 'ERR The request had no effect and is not sent again: it may have hung or ended a server'
@@ -48,7 +48,5 @@ export class Refusals {
 function likenessOf(name: string, args: Args): string | null {
   if (args.argc === 1) return null
   if (name.startsWith('evalsha')) return lowerCase(args.text(1, 41))
-  const digest = Buffer.alloc(20)
-  sha1Into(digest, 0, args.view(1))
-  return `${name.startsWith('eval') ? '' : name}${digest.toString('hex')}`
+  return `${name.startsWith('eval') ? '' : name}${hexDigest(args.view(1))}`
 }

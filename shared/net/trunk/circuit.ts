@@ -7,7 +7,7 @@ import { ByteQueue } from '../../bytes/byte-queue.ts'
 import { SPARE_MIN } from '../../bytes/spare-buffers.ts'
 import type { Transport } from '../../ports/transport.ts'
 import { HoldingConnection } from '../holding-connection.ts'
-import { CIRCUIT_WINDOW, Frame, PIECE_BYTES } from './frames.ts'
+import { CANCELS, CIRCUIT_WINDOW, Frame, PIECE_BYTES } from './frames.ts'
 
 /** One that waits to close is given up when none of its bytes has left for so many seconds. */
 const STALLED_MAX_S = 30
@@ -202,7 +202,7 @@ export class Circuit extends HoldingConnection implements Transport {
 
   protected endNow(linger: boolean): void {
     this.writable = false
-    this.whenSent(() => (linger ? this.trunk.signal(this.id, Frame.end, 0) : this.destroy()))
+    this.whenSent(() => (linger ? this.trunk.signal(this.id, Frame.end, 0) : this.destroy(null, 0)))
   }
 
   refuse(message: Uint8Array): void {
@@ -211,9 +211,9 @@ export class Circuit extends HoldingConnection implements Transport {
     this.destroy()
   }
 
-  destroy(reason: string | null = null): void {
+  destroy(reason: string | null = null, value: number = CANCELS): void {
     if (this.isClosed) return
-    this.trunk.signal(this.id, Frame.close, 0)
+    this.trunk.signal(this.id, Frame.close, value)
     this.shut()
     this.trunk.soon(() => this.tellClosed(reason))
   }

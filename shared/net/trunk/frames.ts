@@ -13,9 +13,11 @@ export const Frame = {
   credit: 3,
   /** No more data follows, but some may still arrive. */
   end: 4,
-  /** The circuit is gone. */
+  /** The circuit is gone. With the value `CANCELS`, its data that has not been delivered is not wanted. */
   close: 5,
 } as const
+
+export const CANCELS = 1
 
 /** The server's reply to PROXY TRUNK, after which both ends send frames. */
 export const GRANTED = '+OK\r\n'

@@ -13,7 +13,7 @@ import type { Timers } from '../../ports/timers.ts'
 import type { Transport } from '../../ports/transport.ts'
 import type { SendBatch } from '../send-batch.ts'
 import type { Carrier, Circuit } from './circuit.ts'
-import { Frame, HEAD_BYTES, PIECE_BYTES, TRUNK_WINDOW, WHOLE_TRUNK } from './frames.ts'
+import { CANCELS, Frame, HEAD_BYTES, PIECE_BYTES, TRUNK_WINDOW, WHOLE_TRUNK } from './frames.ts'
 
 const SHORT_BYTES = 4096
 /** So much short data may overtake one piece. */
@@ -101,6 +101,16 @@ export class Trunk implements Carrier {
     if (this.arrived < TRUNK_WINDOW / 4) return
     this.signal(WHOLE_TRUNK, Frame.credit, this.arrived)
     this.arrived = 0
+  }
+
+  /** Before `received`: ends the circuits that these bytes cancel, so that they get none of them. */
+  cancelAhead(bytes: Uint8Array): void {
+    const frames = Buffer.concat([this.head.subarray(0, this.headBytes), bytes.subarray(this.missing)])
+    for (let at = 0; at + HEAD_BYTES <= frames.length; at += HEAD_BYTES) {
+      const [kind, value] = [frames[at + 4], frames.readUIntBE(at + 5, 3)]
+      if (kind === Frame.close && value === CANCELS) this.circuits.get(frames.readInt32BE(at))?.cut(null)
+      if (kind === Frame.data) at += value
+    }
   }
 
   /** A frame for an unknown circuit has crossed our `close`. */

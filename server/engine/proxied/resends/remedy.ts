@@ -1,0 +1,112 @@
+/**
+ * What a request gets that equals an abandoned one. It may be no resend, so a recorded reply has to be true of
+ * it too: as if the abandoned request had never run, and this one had in its place.
+ */
+import { viewedBuffer } from '../../../../shared/bytes/view.ts'
+import type { Queued } from '../../../../shared/client/client.ts'
+import { flagBit } from '../../../../shared/command/entry.ts'
+import { FoundKeys } from '../../../../shared/command/found-keys.ts'
+import type { Args } from '../../../../shared/resp/args.ts'
+import { REQUEST, RequestParser } from '../../../../shared/resp/request-parser.ts'
+import { unwrapOptional } from '../../../log/optional-commands.ts'
+import type { ServerContext } from '../../context.ts'
+import { MAY_LOG } from '../recorder.ts'
+
+const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/))
+
+const EXPIRES = 'expire pexpire expireat pexpireat persist'
+/** Their effects last through others of their kind, in any order. */
+const ADDS = setOf(`
+  incr incrby incrbyfloat decr decrby hincrby hincrbyfloat zincrby lpush rpush lpushx rpushx xadd append
+  sadd zadd pfadd publish spublish ${EXPIRES}`)
+/** What they take is given to one client, whoever that is. The last four are also how a log has them. */
+const TAKES = setOf(`
+  lpop rpop lmpop lmove lmovem rpoplpush blpop brpop blmpop blmove blmovem brpoplpush spop zpopmin zpopmax
+  zmpop bzpopmin bzpopmax bzmpop xreadgroup xack xtrim ltrim lrem xclaim xgroup|setid xgroup|createconsumer`)
+/** To run them twice leaves what one run would. The reply of the first few tells nothing that matters. */
+const PLAIN = setOf('set setex psetex mset del unlink')
+const IDEMPOTENT = setOf(`
+  ${[...PLAIN].join(' ')} ${EXPIRES} setnx msetnx hset hmset hsetnx hdel sadd srem zadd zrem pfadd setbit xack
+  xdel geoadd json.set flushdb flushall`)
+const OF_ALL_KEYS = setOf('flushdb flushall swapdb')
+/** The log is not read further. */
+const SCANNED_MAX = 2 << 20
+
+const found = new FoundKeys()
+
+/** Whether it simply runs again if it comes alone. */
+export function isPlain({ entry: { name }, args }: Queued): boolean {
+  return PLAIN.has(name) && (name !== 'set' || !hasWord(args, 3, /^(NX|GET|IF.*)$/))
+}
+
+/**
+ * @param requests a request, or the commands of a transaction
+ * @param offset the end of the log after the abandoned one
+ * @param isWhole false if later writes of its pipeline may have changed its keys, and are not sent again
+ */
+export function remedyFor(
+  ctx: ServerContext,
+  requests: readonly Queued[],
+  offset: number,
+  isWhole: boolean,
+): 'answer' | 'run' | 'refuse' {
+  const writes = requests.filter(({ entry }) => (entry.flags & MAY_LOG) !== 0)
+  // A key that has expired gets its deletion into the log.
+  for (const { entry, args } of requests)
+    for (const at of placesOfKeys({ entry, args })) ctx.db.peek(args, at)
+  const later = writesSince(ctx, offset)
+  const keys = new Set(requests.flatMap(keysOf))
+  const namesKeys = writes.every(each => keysOf(each).length > 0 || each.entry.name.endsWith('publish'))
+  if (isWhole && later?.every(each => namesKeys && !concerns(each, keys))) return 'answer'
+  if (writes.every(isIdempotent)) return 'run'
+  if (!writes.every(({ entry }) => ADDS.has(entry.name) || TAKES.has(entry.name))) return 'refuse'
+  const added = new Set(writes.filter(({ entry }) => ADDS.has(entry.name)).flatMap(keysOf))
+  return added.size > 0 && later?.some(each => undoes(each) && concerns(each, added)) ? 'refuse' : 'answer'
+}
+
+function isIdempotent({ entry: { name }, args }: Queued): boolean {
+  if (name === 'zadd') return !hasWord(args, 2, /^INCR$/)
+  return IDEMPOTENT.has(name) && (name !== 'set' || !hasWord(args, 3, /^GET$/))
+}
+
+/** For a command of the log, which has INCRBYFLOAT as SET with KEEPTTL, and its like for a hash as HSETEX. */
+function undoes({ entry: { name }, args }: Queued): boolean {
+  return !ADDS.has(name) && !TAKES.has(name) && !(/^h?set/.test(name) && hasWord(args, 2, /^KEEPTTL$/))
+}
+
+function concerns(write: Queued, keys: ReadonlySet<string>): boolean {
+  return OF_ALL_KEYS.has(write.entry.name) || keysOf(write).some(key => keys.has(key))
+}
+
+function hasWord(args: Args, from: number, word: RegExp): boolean {
+  for (let i = from; i < Math.min(args.argc, from + 5); i++)
+    if (args.len[i]! < 10 && word.test(args.keyword(i))) return true
+  return false
+}
+
+function placesOfKeys({ entry, args }: Queued): number[] {
+  entry.keys.find(args, found)
+  return [...found.at.subarray(0, found.count)]
+}
+
+function keysOf(request: Queued): string[] {
+  return placesOfKeys(request).map(at => request.args.text(at))
+}
+
+/** The writes in the log from that offset on, in any database; null if they are not at hand. */
+function writesSince({ commands, server }: ServerContext, offset: number): Queued[] | null {
+  const { replicationLog } = server
+  const length = replicationLog.end - offset
+  if (!replicationLog.covers(offset) || length > SCANNED_MAX) return null
+  const bytes = viewedBuffer(length)
+  const parser = new RequestParser()
+  const writes: Queued[] = []
+  replicationLog.copyTo(offset, length, bytes, 0)
+  parser.feed(bytes, length)
+  while (parser.next() === REQUEST) {
+    const args = unwrapOptional(parser.args)
+    const entry = commands.find(args)?.resolve(args)
+    if (entry && (entry.flags & flagBit.write) !== 0) writes.push({ entry, args: args.clone() })
+  }
+  return writes
+}

@@ -1,0 +1,217 @@
+/* Clients that time out, and send their requests again or do not. The rules are in test/rules/areas/resends.ts. */
+import { expect, test } from 'vitest'
+import { VirtualClient } from '../world/client.ts'
+import { ProxyMachine } from '../world/proxy-machine.ts'
+import { start } from './start.ts'
+
+type Scene = ReturnType<typeof start>
+
+const NOT_AGAIN = expect.stringMatching(/^-ERR This request has not run again/)
+const SCRIPT = "EVAL return(redis.call('INCR',KEYS[1])) 1 n"
+
+function connect({ proxy, world }: Pick<Scene, 'proxy' | 'world'>, ...lines: string[]): VirtualClient {
+  const client = new VirtualClient(world, proxy.host, 6379, '10.0.4.2')
+  for (const line of ['PING', ...lines]) client.ask(line)
+  return client
+}
+
+/** The requests are committed, and their client leaves while the primary is replaced. */
+function abandon(it: Scene, lines: string[], ...before: string[]): void {
+  const client = connect(it, ...before)
+  it.unheard(client, ...lines)
+  it.servers[0].losePower()
+  it.world.run(300)
+  client.close()
+  it.world.run(1200)
+}
+
+/** The replies that a new connection gets. */
+function resend(it: Scene, lines: string[], ...before: string[]): string[] {
+  const client = connect(it, ...before)
+  client.sendAtOnce(lines)
+  it.world.run(50)
+  return client.replies
+}
+
+function runs(it: Scene): number {
+  return Number(it.ask('INCRBY n 0')?.slice(1))
+}
+
+function secondProxy({ deployment, world }: Scene): ProxyMachine {
+  const proxy = new ProxyMachine(world, '10.0.3.2', deployment.sentinels)
+  proxy.boot()
+  world.run(200)
+  return proxy
+}
+
+test('a resend gets the reply of the request that has run', () => {
+  const it = start()
+  const transaction = ['MULTI', 'SADD queues q', 'LPUSH q job', 'EXEC']
+  const lines = ['INCR n', 'SET lock me NX', 'RPOP jobs', ...transaction, SCRIPT, 'DEL old', 'RPUSH old new']
+  abandon(it, lines, 'RPUSH jobs a b', 'RPUSH old x')
+  const replies = resend(it, lines)
+  expect(runs(it), 'the runs').toBe(2)
+  expect(replies.join(' ').replaceAll('\r\n', ' ')).toBe(':1 +OK $1 b +OK +QUEUED +QUEUED *2 :1 :1 :2 :1 :1')
+  expect(['LLEN q', 'LLEN jobs', 'LLEN old'].map(line => it.ask(line))).toEqual([':1', ':1', ':1'])
+})
+
+test('a reply is given once, also by a later primary, and is kept for ten seconds', () => {
+  const it = start()
+  abandon(it, ['INCR n', 'INCR other'])
+  it.servers[0].boot()
+  it.world.network.heal()
+  it.world.run(2000)
+  it.deployment.primaries[0].losePower()
+  it.world.run(2000)
+  expect([...resend(it, ['INCR n']), ...resend(it, ['INCR n'])], 'the replies').toEqual([':1', ':2'])
+  it.world.run(8000)
+  expect(resend(it, ['INCR other'])).toEqual([':2'])
+})
+
+test('a resend that is abandoned too is answered the third time', () => {
+  const it = start()
+  abandon(it, ['INCR n'])
+  const second = connect(it)
+  it.world.network.cut(it.deployment.primaries[0].host, it.proxy.host)
+  second.send('INCR n')
+  it.world.run(300)
+  second.close()
+  it.world.run(20)
+  it.world.network.heal()
+  expect(resend(it, ['INCR n'])).toEqual([':1'])
+  expect(resend(it, ['INCR n'])).toEqual([':2'])
+})
+
+test('only a new connection of the same host and user resends, before it has seen data', () => {
+  const it = start('receipt', ['user other on >secret ~* +@all'])
+  const older = connect(it)
+  abandon(it, ['INCR n'])
+  expect(older.ask('INCR n'), 'an older connection').toBe(':2')
+  expect(resend(it, ['INCR n'], 'GET n'), 'after a read').toEqual([':3'])
+  expect(resend(it, ['INCR n'], 'AUTH other secret'), 'another user').toEqual([':4'])
+  const stranger = new VirtualClient(it.world, it.proxy.host, 6379, '10.0.4.1')
+  expect(stranger.ask('INCR n'), 'another host').toBe(':5')
+  resend(it, ['INCR n'], 'SELECT 1')
+  expect(resend(it, ['GET n'], 'SELECT 1'), 'another database').toEqual(['$1\r\n1'])
+  expect(resend(it, ['GET other', 'INCR n'], 'CLIENT SETNAME app')).toEqual(['$-1', ':1'])
+})
+
+test('go-redis resends on any connection of its pool', () => {
+  const it = start()
+  const pooled = connect(it, 'CLIENT SETINFO LIB-NAME go-redis(,go1.26)', 'GET n')
+  abandon(it, ['INCR n'])
+  expect(pooled.ask('INCR n'), 'the reply').toBe(':1')
+})
+
+test('after a change of its keys, a request gets its reply only if that is still true', () => {
+  const it = start()
+  const lines = [
+    SCRIPT,
+    'SETNX lock me',
+    'RPUSH gone a',
+    'RPUSH taken a',
+    'SET brief a NX PX 100',
+    'INCR hot',
+  ]
+  abandon(it, lines)
+  for (const line of ['INCR n', 'SET lock you', 'DEL gone', 'LPOP taken', 'INCR hot']) it.ask(line)
+  const [script, lock, gone, ...others] = resend(it, lines)
+  expect(script, 'a script').toEqual(NOT_AGAIN)
+  expect(lock, 'a lock').toBe(':0')
+  expect(gone, 'an addition that is undone').toEqual(NOT_AGAIN)
+  expect(others).toEqual([':1', '+OK', ':1'])
+  expect(['LLEN taken', 'EXISTS brief', 'INCRBY hot 0'].map(line => it.ask(line))).toEqual([':0', ':1', ':2'])
+  expect(runs(it)).toBe(2)
+})
+
+test('the beginning of a pipeline is not answered as if the rest had not run, and a plain write just runs', () => {
+  const it = start()
+  abandon(it, ['SETNX lock me', 'DEL lock', 'SET k v EX 100'])
+  expect(resend(it, ['SETNX lock me'])).toEqual([':1'])
+  expect(it.ask('EXISTS lock'), 'the lock').toBe(':1')
+  resend(it, ['SET k v EX 100'])
+  expect(it.ask('TTL k'), 'the time to live').toBe(':100')
+})
+
+test('a resend waits for a proxy that finds the new primary later', () => {
+  const it = start()
+  const { servers, world } = it
+  const other = secondProxy(it)
+  for (const { host } of servers.slice(1)) world.network.cut(it.proxy.host, host)
+  const first = connect(it)
+  it.unheard(first, 'INCR n')
+  servers[0].losePower()
+  world.run(300)
+  first.close()
+  const second = connect({ world, proxy: other })
+  second.send('INCR n')
+  world.run(300)
+  world.network.heal()
+  world.run(500)
+  expect(second.replies, 'the reply').toEqual([':1'])
+})
+
+test('a new connection does not wait for sessions that have ended with the former primary', () => {
+  const it = start()
+  const [gone, waiting] = [connect(it, 'INCR n'), connect(it)]
+  it.world.network.cut(it.proxy.host, it.servers[0].host)
+  gone.close()
+  it.world.run(10)
+  it.servers[0].losePower()
+  it.world.run(50)
+  waiting.ask('PING')
+  expect(resend(it, ['INCR n'])).toEqual([':2'])
+})
+
+test('a primary that wakes runs no request whose client has given up', () => {
+  const it = start()
+  const { servers, world } = it
+  const [impatient, careless] = [connect(it), connect(it)]
+  servers[0].pause(270)
+  impatient.send('INCR n')
+  careless.send('INCR other')
+  careless.socket.end()
+  world.run(250)
+  impatient.close()
+  world.run(100)
+  expect(runs(it), 'the runs').toBe(0)
+  expect(it.ask('INCRBY other 0')).toBe(':1')
+})
+
+test('a reply does not cross the close of a client whose timeout has just ended', () => {
+  const it = start()
+  const { servers, world } = it
+  const client = connect(it)
+  it.unheard(client, 'INCR n')
+  world.run(965)
+  world.network.heal()
+  world.run(10)
+  client.close()
+  expect(resend(it, ['INCR n']), 'the reply').toEqual([':1'])
+  expect(servers[0]).toBe(it.deployment.primaries[0])
+})
+
+test('a proxy that wakes passes on nothing of a client that has left meanwhile', () => {
+  const it = start()
+  const { proxy, world } = it
+  const [answered, unread] = [connect(it), connect(it)]
+  it.unheard(answered, 'INCR n')
+  proxy.pause(1510)
+  world.network.heal()
+  unread.send('INCR other')
+  world.run(1500)
+  answered.close()
+  unread.close()
+  world.run(100)
+  expect(it.ask('INCRBY other 0'), 'the runs').toBe(':0')
+  expect(resend(it, ['INCR n']), 'the reply').toEqual([':1'])
+})
+
+test('what the proxy itself gives up on does not run twice either', () => {
+  const it = start('receipt', [], 'hold-timeout 1000')
+  const client = connect(it)
+  it.unheard(client, 'INCR n')
+  it.world.runUntil(() => client.isClosed)
+  it.world.network.heal()
+  expect(resend(it, ['INCR n']), 'the reply').toEqual([':1'])
+})
