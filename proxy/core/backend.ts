@@ -29,6 +29,8 @@ export interface Backend {
   readonly isKnown: boolean
   /** The sentinels, or the nodes of the cluster, that answer. */
   readonly connected: number
+  /** A primary has still to hear of requests that clients have given up on. */
+  readonly isOwing: boolean
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
   accept(client: Accepted, origin: ClientOrigin): void

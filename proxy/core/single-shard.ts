@@ -64,6 +64,10 @@ export class SingleShard implements Backend {
     return this.sentinels.connected
   }
 
+  get isOwing(): boolean {
+    return this.shard.departed.isOwing
+  }
+
   get lacksTrunks(): boolean {
     return this.shard.trunks.areUnknown
   }

@@ -90,6 +90,10 @@ export class Cluster implements Backend, Shards {
     return new Set(isAnyWaiting ? this.sessions.values().filter(({ isWaiting }) => isWaiting) : [])
   }
 
+  get isOwing(): boolean {
+    return this.map.shards.values().some(({ departed }) => departed.isOwing)
+  }
+
   get unreadiness(): string | null {
     const { problem } = this.poller
     if (this.isDrained) return 'drained'

@@ -3,11 +3,13 @@
  * treats the second like a server.
  */
 import { count, type Excuse, type Tally } from '../checkers/excuses.ts'
+import { demand } from '../checkers/violation.ts'
 import type { Appliance } from '../scenarios/appliance.ts'
 import type { Subject } from '../scenarios/strains.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'
 import { Application, type Complaint } from './application.ts'
 import { Complaints } from './complaints.ts'
+import { Impatient } from './impatient.ts'
 import { Subscriber } from './subscriber.ts'
 
 /** Longer than a run may take to heal. */
@@ -20,10 +22,12 @@ const RECONNECT_MS = 100
 export interface ProxyPlan {
   /** Two with busy applications, or one with applications that pause. */
   readonly proxies?: true | 'one' | undefined
+  /** Further clients time out. */
+  readonly timeouts?: true | undefined
 }
 
 /** What the faults of a run excuse. `isUnsure`: a proxy has closed the connection for what it may have lost. */
-type Grounds = (isUnsure: boolean, reason: string, client: Application | Subscriber) => Excuse | false
+type Grounds = (isUnsure: boolean, reason: string, client: object) => Excuse | false
 
 type Site = Subject & Pick<Appliance, 'proxies' | 'sentinels'>
 
@@ -37,6 +41,8 @@ export class Proxies {
   private readonly grounds: Grounds
   private readonly tally: Tally
   private readonly areBusy: boolean
+  private readonly hasTimeouts: boolean
+  private impatient: Impatient | null = null
 
   constructor(appliance: Site, plan: ProxyPlan, tally: Tally, grounds: Grounds) {
     const { proxies, sentinels, world } = appliance
@@ -45,6 +51,7 @@ export class Proxies {
     this.grounds = grounds
     this.tally = tally
     this.areBusy = plan.proxies === true
+    this.hasTimeouts = plan.timeouts === true
     while (proxies.length < (this.areBusy ? 2 : 1))
       proxies.push(new ProxyMachine(world, `10.0.3.${proxies.length + 1}`, sentinels, CONFIG))
   }
@@ -65,6 +72,7 @@ export class Proxies {
     }
     this.launch(proxies, this.Subscriber)
     if (this.areBusy) this.launch(proxies.toReversed(), this.Subscriber)
+    if (this.hasTimeouts) this.impatient = new Impatient(world, proxies)
   }
 
   async stop(step: () => Promise<void>): Promise<void> {
@@ -72,8 +80,17 @@ export class Proxies {
     await step()
     const until = time.now + LAST_REPLIES_MS
     for (const each of this.applications) each.stop()
-    while (time.now < until && !this.applications.every(({ isDone }) => isDone)) await step()
+    if (this.impatient !== null) this.impatient.isStopping = true
+    while (time.now < until && ![this.impatient, ...this.applications].every(each => each?.isDone ?? true)) await step()
+    this.judgeResends()
     for (const each of this.applications) if (!each.isDone) each.complain('a reply or an element never comes')
+  }
+
+  private judgeResends(): void {
+    const fault = this.impatient?.judge(excuse => count(this.tally, excuse)) ?? null
+    const excuse = fault !== null && this.grounds(true, fault, this.impatient!)
+    if (excuse) count(this.tally, excuse)
+    else demand(fault === null, 'exactly once', () => `with timeouts: ${fault}`)
   }
 
   /** After `stop`, if the run goes on without applications. */

@@ -1,9 +1,10 @@
 /* What a seed stands for with proxies before shards: that of `cluster-quorum`, and faults of the proxies. */
+import type { ProxyPlan } from '../proxy/proxies.ts'
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
 import { strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 
-export interface RoutedPlan extends ShardPlan {
+export interface RoutedPlan extends ShardPlan, ProxyPlan {
   readonly routed: {
     /** `cross-shard-writes` and `pipeline-order`. */
     readonly spans: boolean
