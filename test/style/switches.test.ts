@@ -45,7 +45,7 @@ test('a switch changes only its own edits, and only while its rule is off', asyn
   expect(() => withSwitches('f', source, new Map([[a, rule(1)]]))).toThrow('outside the body')
 })
 
-test.each(['quorum', 'proxy', 'members', 'shards'])(
+test.each(['quorum', 'proxy', 'resends', 'members', 'shards'])(
   'each numbered rule of docs/internals/%s.md has a switch',
   area => {
     const sentences = [...read(`docs/internals/${area}.md`).matchAll(/^\d+\. \*\*(.)([^*]+?)\.?\*\*/gm)]

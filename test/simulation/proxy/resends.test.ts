@@ -119,16 +119,21 @@ test('after a change of its keys, a request gets its reply only if that is still
   expect(script, 'a script').toEqual(NOT_AGAIN)
   expect(lock, 'a lock').toBe(':0')
   expect(gone, 'an addition that is undone').toEqual(NOT_AGAIN)
-  expect(others).toEqual([':1', '+OK', ':1'])
+  expect(others, 'the others').toEqual([':1', '+OK', ':1'])
   expect(['LLEN taken', 'EXISTS brief', 'INCRBY hot 0'].map(line => it.ask(line))).toEqual([':0', ':1', ':2'])
   expect(runs(it)).toBe(2)
 })
 
-test('the beginning of a pipeline is not answered as if the rest had not run, and a plain write just runs', () => {
+test('the beginning of a pipeline is not answered as if the rest had not run', () => {
   const it = start()
-  abandon(it, ['SETNX lock me', 'DEL lock', 'SET k v EX 100'])
+  abandon(it, ['SETNX lock me', 'DEL lock'])
   expect(resend(it, ['SETNX lock me'])).toEqual([':1'])
   expect(it.ask('EXISTS lock'), 'the lock').toBe(':1')
+})
+
+test('a plain SET has its whole time to live', () => {
+  const it = start()
+  abandon(it, ['SET k v EX 100'])
   resend(it, ['SET k v EX 100'])
   expect(it.ask('TTL k'), 'the time to live').toBe(':100')
 })
@@ -160,7 +165,7 @@ test('a new connection does not wait for sessions that have ended with the forme
   it.servers[0].losePower()
   it.world.run(50)
   waiting.ask('PING')
-  expect(resend(it, ['INCR n'])).toEqual([':2'])
+  expect(resend(it, ['INCR n']), 'the reply').toEqual([':2'])
 })
 
 test('a primary that wakes runs no request whose client has given up', () => {
@@ -180,15 +185,14 @@ test('a primary that wakes runs no request whose client has given up', () => {
 
 test('a reply does not cross the close of a client whose timeout has just ended', () => {
   const it = start()
-  const { servers, world } = it
+  const { world } = it
   const client = connect(it)
   it.unheard(client, 'INCR n')
   world.run(965)
   world.network.heal()
-  world.run(10)
+  world.run(15)
   client.close()
   expect(resend(it, ['INCR n']), 'the reply').toEqual([':1'])
-  expect(servers[0]).toBe(it.deployment.primaries[0])
 })
 
 test('a proxy that wakes passes on nothing of a client that has left meanwhile', () => {

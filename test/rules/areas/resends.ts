@@ -1,0 +1,104 @@
+/* The rules of docs/internals/resends.md in their order. */
+import type { Edit, Rule } from '../rules.ts'
+
+const FRONT = 'proxy/core/session-front.ts'
+const PATIENCE = 'proxy/core/patience.ts'
+const ABANDONED = 'server/engine/proxied/resends/abandoned.ts'
+const FLIGHT = 'server/engine/proxied/resends/first-flight.ts'
+const REMEDY = 'server/engine/proxied/resends/remedy.ts'
+
+const WHO = 'only a new connection of the same host and user resends, before it has seen data'
+const CHANGED = 'after a change of its keys, a request gets its reply only if that is still true'
+
+function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
+  return { name, off, scenario: ['simulation/proxy/resends.test.ts', test], fails }
+}
+
+export const rules: Rule[] = [
+  rule('a request that has not run is cancelled', 'whose client has given up', /the runs: expected 1/, [
+    'server/node/served-trunk.ts',
+    'this.trunk.cancelAhead(chunk)',
+    '',
+  ]),
+  rule('the primary keeps an abandoned request that has run', 'the request that has run', /the runs: expected 4/, [
+    FRONT,
+    'if (digests.length === 0) return',
+    'return',
+  ]),
+  rule('a request is also abandoned when the proxy closes its connection', 'twice either', /the reply/, [
+    FRONT,
+    "if (reason !== 'client') this.reportDoubts()",
+    '',
+  ]),
+  rule('a reply is given once', 'is kept for ten seconds', /the replies/, [
+    ABANDONED,
+    'continue metadata.delete(KIND, name)',
+    'continue',
+  ]),
+  rule('a resend comes from the same host and user', WHO, /another user/, [ABANDONED, 'return hexDigest(', "user = ''; return hexDigest("]),
+  rule('a resend comes on a connection that was opened after the request', WHO, /an older connection/, [
+    ABANDONED,
+    'sentAt >= before',
+    'false',
+  ]),
+  rule('a resend is sent before any reply about data', WHO, /after a read/, [
+    FLIGHT,
+    '!this.hasEnded && this.hasStrayed',
+    'false',
+  ]),
+  rule('a library that resends on any connection of its pool is exempt from those two', 'of its pool', /the reply/, [
+    FLIGHT,
+    'RESENDS_IN_POOL.test(this.client.libName)',
+    'false',
+  ]),
+  rule('a reply is given if the keys have not changed since', CHANGED, /a script/, [
+    REMEDY,
+    '!concerns(each, keys)',
+    'true',
+  ]),
+  rule('otherwise a request runs again if that does no harm', CHANGED, /a lock/, [
+    REMEDY,
+    'writes.every(isIdempotent)',
+    'false',
+  ]),
+  rule('an addition or a pop gets its reply also after a change', CHANGED, /the others/, [
+    REMEDY,
+    'ADDS.has(entry.name) || TAKES.has(entry.name)',
+    'false',
+  ]),
+  rule('an addition that has been undone gets the error', CHANGED, /an addition that is undone/, [
+    REMEDY,
+    'added.size > 0',
+    'false',
+  ]),
+  rule('the beginning of a pipeline counts as changed if the rest does not follow', 'as if the rest had not run', /the lock/, [
+    REMEDY,
+    'if (isWhole &&',
+    'if (',
+  ]),
+  rule('a plain write that comes alone just runs', 'has its whole time to live', /the time to live/, [
+    FLIGHT,
+    '!isPlain({ entry, args })',
+    'true',
+  ]),
+  rule('a possible resend waits until the other proxies have spoken', 'primary later', /the reply/, [
+    FLIGHT,
+    'this.links.awaited.exist',
+    'false',
+  ]),
+  rule('a proxy tells a new primary of the sessions that have just ended', 'the former primary', /the reply/, [
+    'proxy/core/departed.ts',
+    'this.secrets.push(...this.told.splice(0))',
+    '',
+  ]),
+  rule('a late reply is held back around each whole second', 'has just ended', /the reply/, [
+    PATIENCE,
+    'sinceMs < 1000',
+    'true',
+  ]),
+  rule('a proxy that wakes reads before it writes', 'has left meanwhile', /the runs/, [
+    PATIENCE,
+    'now - this.awakeAt >= PAUSE_MS',
+    'false',
+  ]),
+]
