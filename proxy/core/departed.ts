@@ -2,7 +2,7 @@
  * Tells the primary of sessions that have ended without its knowledge.
  *
  * - Some have ended after QUIT, in a blocking command, or between two primaries. Their entries would fill the
- *   servers' tables, and push out those of idle clients. A new primary would also wait for them.
+ *   servers' tables, and push out those of idle clients. Their last writes would also be in doubt.
  * - The clients of others have given up on requests that may have run, and may send them again.
  */
 import type { Dial } from '../../shared/ports/dial.ts'
@@ -10,7 +10,7 @@ import { RespClient } from '../../shared/resp/client.ts'
 import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import type { Abandonment } from '../../shared/resp/proxy-resends.ts'
 import { isError, type Reply } from '../../shared/resp/reply.ts'
-import { authRequest, encodeRequest } from '../../shared/resp/request.ts'
+import { authRequest } from '../../shared/resp/request.ts'
 import type { Address } from '../config/directives.ts'
 import type { ProxyPorts } from './ports.ts'
 import type { Trunks } from './trunks.ts'
@@ -18,7 +18,7 @@ import type { Trunks } from './trunks.ts'
 const KEPT_MAX = 65_536
 /** A connection without a login may send arguments of 16 KiB. */
 const PER_REQUEST = 16_384 / SECRET_CHARS
-const RETRY_MS = 10
+const RETRY_MS = 20
 const LIMITS = { replyBytes: 4096, requests: 2 * KEPT_MAX }
 const PASSING = /^(TRYAGAIN|LOADING|BUSY|ERR max number)/
 
@@ -29,24 +29,30 @@ interface Shard {
   now(): number
 }
 
+/** A request that no primary has answered yet. */
+interface Report {
+  /** When the session's requests were sent, or when it ended. */
+  readonly at: number
+  readonly about: Omit<Abandonment, 'ageMs'> | string
+}
+
 export class Departed {
   private readonly shard: Shard
   private readonly secrets: string[] = []
   /** The last sessions whose end a primary was told of. It may have failed before it passed that on. */
   private readonly told: string[] = []
-  private hasMoved = false
-  /** Those that no primary has confirmed yet, each with the time of its requests. */
-  private readonly abandoned = new Map<Omit<Abandonment, 'ageMs'>, number>()
+  private readonly reports = new Set<Report>()
   private messenger: RespClient | null = null
+  private isLoggedIn = false
   private isRetryDue = false
 
   constructor(shard: Shard) {
     this.shard = shard
   }
 
-  /** Whether a primary has still to hear of abandoned requests. */
+  /** Whether a primary has still to hear of a session. */
   get isOwing(): boolean {
-    return this.abandoned.size > 0
+    return this.reports.size + this.secrets.length > 0
   }
 
   /** @param isTold the primary has got PROXY END */
@@ -57,74 +63,67 @@ export class Departed {
   }
 
   abandon(session: Omit<Abandonment, 'ageMs'>, sentAt: number): void {
-    if (this.abandoned.size >= KEPT_MAX) return
-    this.abandoned.set(session, sentAt)
-    if (this.messenger === null) this.sendAll()
-    else if (this.messenger.isOpen) this.send(session, sentAt)
+    this.report({ at: sentAt, about: session })
   }
 
-  /** There is another primary. */
-  moved(): void {
+  /** The primary may have failed. */
+  doubt(): void {
     this.secrets.push(...this.told.splice(0))
-    this.hasMoved = true
+  }
+
+  moved(): void {
+    this.doubt()
     this.hangUp()
     this.sendAll()
+    this.tick()
   }
 
-  /** The primary has taken a session. */
-  served(): void {
-    if (this.hasMoved) this.forget()
-    this.hasMoved = false
+  /** Ten times a second. */
+  tick(): void {
+    const { secrets, shard } = this
+    while (secrets.length > 0) this.report({ at: shard.now(), about: secrets.splice(-PER_REQUEST).join('') })
   }
 
   /** Every second. */
   review(holdMs: number): void {
-    const { abandoned, shard } = this
-    this.forget()
-    for (const [session, sentAt] of abandoned)
-      if (shard.now() - sentAt > 2 * holdMs) abandoned.delete(session)
-    if (abandoned.size === 0) this.hangUp()
+    const { reports, shard } = this
+    for (const report of reports) if (shard.now() - report.at > 2 * holdMs) reports.delete(report)
+    if (reports.size === 0) this.hangUp()
     else this.messenger?.nudge()
   }
 
-  /** Tries once: a table also forgets by itself. */
-  private forget(): void {
-    const { primary, trunks } = this.shard
-    if (this.secrets.length === 0 || primary === null || !trunks.isOpenTo(primary)) return
-    const secrets = this.secrets.splice(0)
-    trunks.dial(primary, {
-      opened(circuit) {
-        while (secrets.length > 0) {
-          const bytes = encodeRequest(['PROXY', 'FORGET', secrets.splice(-PER_REQUEST).join('')])
-          circuit.send(bytes, 0, bytes.length)
-        }
-        circuit.end()
-      },
-      data() {},
-      closed() {},
-    })
+  private report(report: Report): void {
+    if (this.reports.size >= KEPT_MAX) return
+    this.reports.add(report)
+    if (this.messenger === null) this.sendAll()
+    else if (this.messenger.isOpen) this.send(report)
   }
 
   private sendAll(): void {
-    const { ports, primary, trunks } = this.shard
-    if (primary === null || this.abandoned.size === 0 || this.messenger !== null) return
+    const { primary, trunks } = this.shard
+    if (primary === null || this.reports.size === 0 || this.messenger !== null) return
     const dial: Dial = { connect: (_host, _port, events) => trunks.dial(primary, events) }
     this.messenger = new RespClient(dial, primary.host, primary.port, LIMITS, {
       // The ages would be wrong if they had waited for the connection.
       opened: () => {
-        const [user, password] = ports.logins().server
-        if (password !== '') this.messenger!.ask(authRequest(user, password), reply => this.accepts(reply))
-        for (const [session, sentAt] of this.abandoned) this.send(session, sentAt)
+        for (const report of this.reports) this.send(report)
       },
       closed: () => this.retrySoon(),
     })
   }
 
-  private send(session: Omit<Abandonment, 'ageMs'>, sentAt: number): void {
-    const json = JSON.stringify({ ...session, ageMs: Math.ceil(this.shard.now() - sentAt) })
-    this.messenger?.ask(['PROXY', 'ABANDON', json], reply => {
-      if (this.accepts(reply) && this.abandoned.delete(session) && !this.isOwing) this.hangUp()
-    })
+  private send(report: Report): void {
+    const { about, at } = report
+    const answered = (reply: Reply): void => {
+      if (this.accepts(reply) && this.reports.delete(report) && this.reports.size === 0) this.hangUp()
+    }
+    if (typeof about === 'string') return this.messenger?.ask(['PROXY', 'FORGET', about], answered)
+    const [user, password] = this.shard.ports.logins().server
+    if (!this.isLoggedIn && password !== '')
+      this.messenger?.ask(authRequest(user, password), reply => this.accepts(reply))
+    this.isLoggedIn = true
+    const json = JSON.stringify({ ...about, ageMs: Math.ceil(this.shard.now() - at) })
+    this.messenger?.ask(['PROXY', 'ABANDON', json], answered)
   }
 
   /** Any other error is final: the server is of an earlier release, or does not believe this proxy. */
@@ -147,5 +146,6 @@ export class Departed {
   private hangUp(): void {
     this.messenger?.destroy()
     this.messenger = null
+    this.isLoggedIn = false
   }
 }

@@ -12,8 +12,7 @@ import type { Upstream } from './upstream.ts'
 export const WINDOW: number = 256 * 1024
 /** To keep fewer bytes of replies costs a server less than to read an acknowledgement. */
 const ACK_BYTES = 64
-/** So many are acknowledged even without a request: within a second, and at once. */
-const IDLE_ACK_BYTES = 4096
+/** So many are acknowledged at once, even without a request. */
 const PROMPT_ACK_BYTES = 1 << 20
 
 interface Owner {
@@ -40,6 +39,9 @@ export class Flow implements Holder {
   /** The replies at the last `tick`, if others were due then; and whether bytes have gone since. */
   private stalledAt = -1
   private hasSent = false
+  /** The replies at the last look for quiet, and the last time that it was. */
+  private quietAt = -1
+  private acked = 0
   private progress = -1
   /** Its client waits for a permit of the intake. */
   private isInLine = false
@@ -175,14 +177,20 @@ export class Flow implements Holder {
     this.stalledAt = isWaiting ? requests.answered : -1
     this.hasSent = false
     if (!requests.isSentWhole) return !(hasStopped && replies.isAckWanted)
-    if (isStalled && this.pausedServer === upstream && upstream.knowsProxies) {
-      // The writes of a client that reads no replies must run all the same.
-      upstream.ask([['PROXY', 'GO']])
-    } else if (this.unackedBytes >= IDLE_ACK_BYTES && !isWaiting) {
-      this.unackedBytes = 0
-      upstream.ask([['PROXY', String(requests.answered)]])
-    }
+    // The writes of a client that reads no replies must run all the same.
+    if (isStalled && this.pausedServer === upstream && upstream.knowsProxies) upstream.ask([['PROXY', 'GO']])
     return true
+  }
+
+  /** Ten times a second, while a server records. A server takes a write without this for one in doubt. */
+  acknowledgeIfQuiet(upstream: Upstream): void {
+    const { answered, isSentWhole, sent } = this.requests
+    const isQuiet = answered === this.quietAt && answered === sent && isSentWhole
+    this.quietAt = answered
+    if (!isQuiet || answered === this.acked) return
+    this.unackedBytes = 0
+    this.acked = answered
+    upstream.ask([['PROXY', String(answered)]])
   }
 
   pauseClient(paused: boolean): void {

@@ -108,9 +108,11 @@ export class Shard implements Hub<Session> {
     keep(this.parked, phase === 'parked')
     keep(this.restored, phase === 'restored')
     keep(this.preceding, isWaiting && phase !== 'restored' && session.goesFirst)
-    if (phase === 'parked') this.retrySoon()
+    if (phase === 'parked') {
+      this.departed.doubt()
+      this.retrySoon()
+    }
     if (phase !== 'restored') return
-    this.departed.served()
     this.isServing = this.parked.size > 0
     if (this.preceding.size === 0) this.release()
     else if (this.restored.size === 1) this.ports.timers.after(PRECEDENCE_MS, () => this.release())
@@ -152,6 +154,10 @@ export class Shard implements Hub<Session> {
   /** Ten times a second, between those of `review`. */
   tick(now: number, holdMs: number): void {
     for (const session of this.waiting) session.tick(now, holdMs, false)
+    this.departed.tick()
+    this.ports.batch.open()
+    for (const session of this.sessions) session.acknowledgeIfQuiet()
+    this.ports.batch.close()
   }
 
   /** Every second. @param mustProbe the proxy needs to know whether it reaches the primary */

@@ -51,10 +51,6 @@ export class Trunks {
     return this.latest.state === 'refused' ? this.ports.dial(to, events) : this.latest.open(events)
   }
 
-  isOpenTo(address: Address): boolean {
-    return this.latest?.address === address && this.latest.state === 'open'
-  }
-
   /** A primary may know trunks although it has refused one: it was full, or it was Redis then. */
   learn(areKnown: boolean): void {
     this.areUnknown = !areKnown

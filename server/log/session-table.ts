@@ -5,7 +5,8 @@
  *
  * A trailer is a list of items. Each has the session's ID, the log offset, the number of replies that the
  * proxy has acknowledged, the number of its first reply (0 ends the session), and the size of its replies,
- * which follow. A snapshot holds one trailer without replies.
+ * which follow. A further item may have the fingerprints of its writes. A snapshot holds one trailer without
+ * replies.
  */
 
 import { assert } from '../../shared/bytes/assert.ts'
@@ -31,6 +32,10 @@ export const SMALL_REPLIES_MAX: number = 1 << 20
 /** So many bytes of replies are worth a trailer that only frees them. */
 export const RELEASED_MIN: number = 16 * 1024
 
+/** The ID of an item with fingerprints, and what it has in place of the acknowledged replies. */
+const FINGERPRINTS_ID = '\x01'.repeat(ID_BYTES)
+const FINGERPRINTS = -1
+
 const SESSIONS_MAX = 65_536
 const TABLE_BYTES_MAX = 64 << 20
 
@@ -42,6 +47,8 @@ export class Replies {
   last = 0
   /** In the table: the log offset of the last trailer. */
   offset = 0
+  /** In the table: those of that trailer (engine/proxied/resends/fingerprint.ts). */
+  readonly fingerprints: number[] = []
 
   /** @param size may be `MISSING` */
   add(buf: Uint8Array, from: number, size: number): void {
@@ -117,6 +124,15 @@ export function addItem(
   buf.view.setUint32(at + 24, size)
 }
 
+/** Adds an item for the one before. To a reader of 0.7.0 it is the end of an unknown session, with one reply. */
+export function addFingerprints(to: ByteQueue, offset: number, fingerprints: readonly number[]): void {
+  const size = 4 * fingerprints.length
+  addItem(to, FINGERPRINTS_ID, offset, FINGERPRINTS, 0, 2 + size)
+  const at = to.extend(2 + size)
+  to.buf.view.setUint16(at, size)
+  for (let i = 0; i < fingerprints.length; i++) to.buf.view.setInt32(at + 2 + 4 * i, fingerprints[i]!)
+}
+
 /** The log offsets in the items of a trailer. */
 export function* offsetsIn(trailer: Uint8Array): Generator<number> {
   const view = viewOf(trailer)
@@ -177,17 +193,23 @@ export class SessionTable {
   /** A malformed trailer leaves nothing known. `knownId` saves reading that of a single item. */
   apply(buf: Uint8Array, from: number, to: number, knownId?: string): void {
     const view = viewOf(buf)
+    let entry: Replies | undefined
     for (let at = from; at < to;) {
       const start = at + ITEM_BYTES
       const end = start > to ? start : start + view.getUint32(start - 4)
       if (end > to) return this.replace()
-      const id = knownId ?? idAt(buf, at)
       const offset = view.getFloat64(at + ID_BYTES)
       const first = view.getFloat64(at + ID_BYTES + 16)
       const acked = view.getFloat64(at + ID_BYTES + 8)
       if (!Number.isSafeInteger(first) || !Number.isSafeInteger(acked)) return this.replace()
+      if (acked === FINGERPRINTS) {
+        for (at = start + 2; at + 4 <= end; at += 4) entry?.fingerprints.push(view.getInt32(at))
+        at = end
+        continue
+      }
+      const id = knownId ?? idAt(buf, at)
       if (first === 0 && id === NO_SESSION) this.messages?.countFrom(acked)
-      let entry = this.entries.get(id)
+      entry = this.entries.get(id)
       if (entry === undefined) this.entries.set(id, (entry = new Replies()))
       this.bytes -= entry.bytes.buf.length
       if (first !== entry.last + 1) entry.restart(first - 1)
@@ -195,6 +217,7 @@ export class SessionTable {
       if (this.parts.sessions.size > 0) this.parts.trim(id, first === 0 ? Number.POSITIVE_INFINITY : acked)
       entry.bytes.append(buf, start, end)
       entry.offset = offset
+      if (entry.fingerprints.length > 0) entry.fingerprints.length = 0
       for (at = start; at < end; at += sizeAt(buf, at)) entry.last++
       if (at !== end) return this.replace()
       entry.trim(0)

@@ -40,6 +40,8 @@ export interface Attachment {
   readonly loginAgeMs?: number | undefined
   /** The age of the client's connection, unless it has had a reply about data: then it resends nothing. */
   readonly freshMs?: number | undefined
+  /** The proxy acknowledges all replies when the session goes quiet. Those of 0.7.0 do not. */
+  readonly acksWhenQuiet?: boolean | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean

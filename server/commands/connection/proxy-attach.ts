@@ -68,11 +68,17 @@ function idOf(secret: string): string {
 }
 
 /** The sessions with these secrets have ended. */
-function forget({ node, reply }: NodeContext, secrets: string): void {
-  const links = node.replication.wiring.engine.proxyLinks
+function forget(ctx: NodeContext, secrets: string): void {
+  const links = ctx.node.replication.wiring.engine.proxyLinks
+  const error = unwritable(ctx)
+  if (error !== null) return ctx.reply.error(error)
   for (let at = 0; at < secrets.length; at += SECRET_CHARS)
     links.end(idOf(secrets.slice(at, at + SECRET_CHARS)))
-  reply.ok()
+  ctx.reply.ok()
+}
+
+function unwritable(ctx: NodeContext): string | null {
+  return unreadiness(ctx, true) ?? (ctx.server.authority.may('write') ? null : 'TRYAGAIN It is paused')
 }
 
 /** A session has ended without the replies to these requests. Those that have run are kept for a resend. */
@@ -82,12 +88,8 @@ function abandon(ctx: NodeContext, json: string): void {
   if (left === null) return reply.error(errors.syntax)
   const links = node.replication.wiring.engine.proxyLinks
   const [id, setId] = [idOf(left.secret), links.reign.setId()]
-  const error = unreadiness(ctx, true) ?? (server.authority.may('write') ? null : 'TRYAGAIN It is paused')
-  if (error !== null) {
-    links.awaited.add(id)
-    return reply.error(error)
-  }
-  links.awaited.begin(links.reign.historyId())
+  const error = unwritable(ctx)
+  if (error !== null) return reply.error(error)
   links.open.get(id)?.supersede()
   const entry = left.ticket.split(':')[0] === setId ? server.sessionTable.entries.get(id) : undefined
   const replies = entry?.after(left.answered, largeReplies(server.sessionTable, id)) ?? []
@@ -196,7 +198,6 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const old = links.open.get(id)
   if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
   old?.supersede()
-  links.awaited.begin(links.reign.historyId())
   if (links.killed.has(id)) {
     // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
     if (!hasDoubts(wish)) links.end(id)

@@ -10,7 +10,7 @@ import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { viewedBuffer, withView } from '../../../shared/bytes/view.ts'
 import type { Client } from '../../../shared/client/client.ts'
 import { PREFIXES } from '../../log/control-records.ts'
-import { addItem, type Replies } from '../../log/session-table.ts'
+import { addFingerprints, addItem, type Replies } from '../../log/session-table.ts'
 import type { Propagation } from '../propagation.ts'
 import type { Server } from '../server.ts'
 
@@ -75,13 +75,20 @@ export class Batch {
   }
 
   /** Adds the first `size` bytes of a session's replies to the trailer, and to our own table. */
-  add(id: string, acked: number, replies: Replies | null, size: number): void {
+  add(
+    id: string,
+    acked: number,
+    replies: Replies | null,
+    size: number,
+    fingerprints: readonly number[] = [],
+  ): void {
     const { items } = this
     const { replicationLog, sessionTable } = this.server
     assert(size === 0 || this.propagation.inTransaction, 'replies are one transaction with their writes')
     const at = items.end
     addItem(items, id, replicationLog.end, acked, replies?.first ?? 0, size)
     if (replies !== null) items.append(replies.bytes.buf, replies.bytes.start, replies.bytes.start + size)
+    if (fingerprints.length > 0) addFingerprints(items, replicationLog.end, fingerprints)
     sessionTable.apply(items.buf, at, items.end, id)
   }
 

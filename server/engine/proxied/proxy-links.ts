@@ -11,7 +11,7 @@ import { Batch } from './batch.ts'
 import { KeptLogins, type OpenSession } from './kept-logins.ts'
 import { Feeds } from './messages/feeds.ts'
 import { AbandonedRequests } from './resends/abandoned.ts'
-import { AwaitedSessions } from './resends/awaited.ts'
+import { Doubts, type Witness } from './resends/doubts.ts'
 import { RunningRequest } from './running-request.ts'
 
 const KILLED_MAX = 65_536
@@ -29,7 +29,7 @@ interface Reign {
   inheritedId(): string
 }
 
-interface Link extends ProxiedClient, OpenSession {
+interface Link extends ProxiedClient, OpenSession, Witness {
   readonly attempt: number
   isStale(): boolean
   tidy(): void
@@ -49,7 +49,7 @@ export class ProxyLinks {
   readonly batch: Batch
   readonly keptLogins: KeptLogins
   readonly abandoned: AbandonedRequests
-  readonly awaited: AwaitedSessions
+  readonly doubts: Doubts
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
   /** The sessions that this server has last closed on purpose. */
@@ -71,7 +71,7 @@ export class ProxyLinks {
     this.batch = new Batch(ctx.server, propagation)
     this.keptLogins = new KeptLogins(ctx.server)
     this.abandoned = new AbandonedRequests(ctx.server)
-    this.awaited = new AwaitedSessions(ctx.server)
+    this.doubts = new Doubts(ctx.server, this.open)
     this.feeds = new Feeds(ctx.server, waiting)
   }
 
@@ -115,6 +115,10 @@ export class ProxyLinks {
     return this.logAlone(id, none)
   }
 
+  hasFingerprints(id: string): boolean {
+    return (this.server.sessionTable.entries.get(id)?.fingerprints.length ?? 0) > 0
+  }
+
   noteKilled(id: string): void {
     const { killed } = this
     if (killed.add(id).size > KILLED_MAX) killed.delete(killed.values().next().value!)
@@ -149,7 +153,6 @@ export class ProxyLinks {
 
   /** The session's entry is no longer needed. */
   end(id: string): void {
-    this.awaited.delete(id)
     if (this.server.sessionTable.entries.has(id)) this.logAlone(id)
   }
 

@@ -34,12 +34,15 @@ const READS_IN_A_ROW = 2048
 /** It also waits rather than log so much of earlier replies, or add to so much that the replicas keep. */
 const LITERAL_MAX = 8 * 1024
 const LOGGED_MAX = 4 << 20
+const FINGERPRINTS_MAX = 256
 const [BETWEEN, OMITTED] = [-1, -2]
 
 export class Recorder implements ReplyTap {
   acked: number
   /** Whether the running request may write, so that its reply has to be made at once. */
   mayWrite = false
+  /** That of the running request, or 0. */
+  fingerprint = 0
   private readonly links: ProxyLinks
   private readonly server: Server
   private readonly client: Client
@@ -64,6 +67,8 @@ export class Recorder implements ReplyTap {
   /** The number of that write, and the bytes of `replies` up to it. */
   private lastWrite = 0
   private sizeToLog = 0
+  /** Those of the writes that the client has sent without waiting for each other's replies. */
+  private readonly fingerprints: number[] = []
 
   constructor(links: ProxyLinks, client: Client, id: string, answered: number) {
     this.acked = this.tried = answered
@@ -124,6 +129,8 @@ export class Recorder implements ReplyTap {
     this.mayWrite = (entry.flags & MAY_LOG) !== 0 || isExec(entry)
     if (this.mayWrite) this.tried = this.replies.last + 1
     if (!this.mayWrite || !batch.enter()) return
+    if (this.fingerprints.length > 0 && this.client.logged <= this.server.confirmation.commit.offset)
+      this.fingerprints.length = 0
     this.batchAt = this.wroteTo = this.server.replicationLog.end
   }
 
@@ -228,7 +235,7 @@ export class Recorder implements ReplyTap {
 
   /** The request has its place in `replies`, and so many bytes of its reply stay in the spool. */
   private count(spooled: number): void {
-    const { hasWritten, replies, spool } = this
+    const { fingerprint, fingerprints, hasWritten, replies, spool } = this
     const { bytes } = replies
     const { replicationLog } = this.server
     spool.complete(replies.last, spooled, hasWritten)
@@ -236,8 +243,10 @@ export class Recorder implements ReplyTap {
     if (this.mayWrite) this.didWrite = hasWritten
     this.size = BETWEEN
     this.mayWrite = false
+    this.fingerprint = 0
     if (this.batchAt < 0) return
     if (hasWritten) {
+      if (fingerprint !== 0 && fingerprints.length < FINGERPRINTS_MAX) fingerprints.push(fingerprint)
       this.wroteTo = replicationLog.end
       this.lastWrite = replies.last
       this.sizeToLog = bytes.length
@@ -260,7 +269,7 @@ export class Recorder implements ReplyTap {
         'a batch keeps its replies',
       )
       this.spool.flush()
-      if (replicationLog.active) links.batch.add(this.id, this.acked, replies, sizeToLog)
+      if (replicationLog.active) links.batch.add(this.id, this.acked, replies, sizeToLog, this.fingerprints)
       replies.bytes.drop(sizeToLog)
       replies.first = this.lastWrite + 1
     }
@@ -273,11 +282,11 @@ export class Recorder implements ReplyTap {
     this.spool.count(0)
   }
 
-  /** Gives back the memory that a burst has left unused. */
+  /** Gives back the memory that a burst has left unused, and tells the members that no write is in doubt. */
   tidy(): void {
     const { spool } = this
-    if (spool.unreleasedBytes >= RELEASED_MIN && this.links.release(this.id, this.acked))
-      spool.unreleasedBytes = 0
+    const isDue = spool.unreleasedBytes >= RELEASED_MIN || this.links.hasFingerprints(this.id)
+    if (isDue && this.links.release(this.id, this.acked)) spool.unreleasedBytes = 0
     this.replies.bytes.shrink()
     spool.bytes.shrink()
   }

@@ -1,4 +1,4 @@
-/* The rules of docs/internals/resends.md in their order. */
+/* The rules of docs/internals/resends.md. */
 import type { Edit, Rule } from '../rules.ts'
 
 const FRONT = 'proxy/core/session-front.ts'
@@ -15,16 +15,32 @@ function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
 }
 
 export const rules: Rule[] = [
+  rule('without that word it is refused once', 'is cut off, an equal write is refused once', /the reply/, [
+    FLIGHT,
+    '!isRisky(this.requestsOf(entry, args))',
+    'true',
+  ]),
+  rule('a proxy acknowledges the replies of a quiet session', 'when their proxy dies', /beside them/, [
+    'proxy/core/shard.ts',
+    'session.acknowledgeIfQuiet()',
+    'void session',
+  ]),
+  rule('the primary passes that on to its replicas', 'when their proxy dies', /at the next primary/, [
+    'server/engine/proxied/recorder.ts',
+    'this.links.hasFingerprints(this.id)',
+    'false',
+  ]),
   rule('a request that has not run is cancelled', 'whose client has given up', /the runs: expected 1/, [
     'server/node/served-trunk.ts',
     'this.trunk.cancelAhead(chunk)',
     '',
   ]),
-  rule('the primary keeps an abandoned request that has run', 'the request that has run', /the runs: expected 4/, [
-    FRONT,
-    'if (digests.length === 0) return',
-    'return',
-  ]),
+  rule(
+    'the primary keeps an abandoned request that has run',
+    'the request that has run',
+    /the runs: expected 4/,
+    [FRONT, 'if (digests.length === 0) return', 'return'],
+  ),
   rule('a request is also abandoned when the proxy closes its connection', 'twice either', /the reply/, [
     FRONT,
     "if (reason !== 'client') this.reportDoubts()",
@@ -35,7 +51,11 @@ export const rules: Rule[] = [
     'continue metadata.delete(KIND, name)',
     'continue',
   ]),
-  rule('a resend comes from the same host and user', WHO, /another user/, [ABANDONED, 'return hexDigest(', "user = ''; return hexDigest("]),
+  rule('a resend comes from the same host and user', WHO, /another user/, [
+    ABANDONED,
+    'return hexDigest(',
+    "user = ''; return hexDigest(",
+  ]),
   rule('a resend comes on a connection that was opened after the request', WHO, /an older connection/, [
     ABANDONED,
     'sentAt >= before',
@@ -46,11 +66,12 @@ export const rules: Rule[] = [
     '!this.hasEnded && this.hasStrayed',
     'false',
   ]),
-  rule('a library that resends on any connection of its pool is exempt from those two', 'of its pool', /the reply/, [
-    FLIGHT,
-    'RESENDS_IN_POOL.test(this.client.libName)',
-    'false',
-  ]),
+  rule(
+    'a library that resends on any connection of its pool is exempt from those two',
+    'of its pool',
+    /the reply/,
+    [FLIGHT, 'RESENDS_IN_POOL.test(this.client.libName)', 'false'],
+  ),
   rule('a reply is given if the keys have not changed since', CHANGED, /a script/, [
     REMEDY,
     '!concerns(each, keys)',
@@ -71,26 +92,29 @@ export const rules: Rule[] = [
     'added.size > 0',
     'false',
   ]),
-  rule('the beginning of a pipeline counts as changed if the rest does not follow', 'as if the rest had not run', /the lock/, [
-    REMEDY,
-    'if (isWhole &&',
-    'if (',
-  ]),
+  rule(
+    'the beginning of a pipeline counts as changed if the rest does not follow',
+    'as if the rest had not run',
+    /the lock/,
+    [REMEDY, 'if (isWhole &&', 'if ('],
+  ),
   rule('a plain write that comes alone just runs', 'has its whole time to live', /the time to live/, [
     FLIGHT,
     '!isPlain({ entry, args })',
     'true',
   ]),
-  rule('a possible resend waits until the other proxies have spoken', 'primary later', /the reply/, [
-    FLIGHT,
-    'this.links.awaited.exist',
-    'false',
-  ]),
-  rule('a proxy tells a new primary of the sessions that have just ended', 'the former primary', /the reply/, [
-    'proxy/core/departed.ts',
-    'this.secrets.push(...this.told.splice(0))',
-    '',
-  ]),
+  rule(
+    'a request that equals a write in doubt waits for the word of that proxy',
+    'primary later',
+    /the reply/,
+    [FLIGHT, 'doubts.holds(this.fingerprints.of(entry, args))', 'false'],
+  ),
+  rule(
+    'a proxy tells a new primary of the sessions that have just ended',
+    'the former primary',
+    /the reply/,
+    ['proxy/core/departed.ts', 'this.secrets.push(...this.told.splice(0))', ''],
+  ),
   rule('a late reply is held back around each whole second', 'has just ended', /the reply/, [
     PATIENCE,
     'sinceMs < 1000',

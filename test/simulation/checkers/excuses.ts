@@ -18,8 +18,7 @@ export const EXCUSES = {
     'A primary that has a write only from a snapshot cannot repeat its reply or messages.',
   'two deaths': 'A request that was in flight when two servers ended gets an error.',
   'ended proxy': 'A proxy that ends takes its connections with it.',
-  'crossed close': "its reply or its resend passes the client's close on the way.",
-  'unreported request': 'it comes through another proxy, while the first cannot reach the primary.',
+  'crossed close': 'runs twice if the proxy had passed its reply on, and the client has not read it.',
   'moved channel': 'A subscriber is closed when the slot of its channel moves.',
   'closed without a quorum':
     'Without quorum writes, an accident closes those that may have lost writes or messages.',

@@ -20,8 +20,6 @@ const RESEND_MAX_MS = 8000
 /** One time that a request was sent. */
 interface Attempt {
   readonly proxy: ProxyMachine
-  readonly node: ProxyMachine['node']
-  readonly life: Life
   readonly socket: Socket
   readonly at: number
 }
@@ -32,8 +30,6 @@ interface Call {
   readonly attempts: Attempt[]
   /** The last reply, if it is no error. */
   reply: string | null
-  /** Why it may have run twice. */
-  excuse: Excuse | null
 }
 
 export class Impatient {
@@ -64,12 +60,17 @@ export class Impatient {
 
   private mixed(): string[] {
     const push = `RPUSH ${JOBS} ${this.calls.length}`
-    return this.world.random.pick([[`INCR ${COUNTER}`], [push], ['MULTI', `SADD ${JOBS}:set a`, push, 'EXEC']])
+    return this.world.random.pick([
+      [`INCR ${COUNTER}`],
+      [push],
+      ['MULTI', `SADD ${JOBS}:set a`, push, 'EXEC'],
+    ])
   }
 
   /** A push that is confirmed after the list was deleted is in the list, whatever became of an equal one. */
   private afterEmptying(last: Call | undefined): string[] {
-    if (last?.reply === ':0' && last.lines[0].startsWith('LLEN')) this.lost = 'a confirmed push is not in its list'
+    if (last?.reply === ':0' && last.lines[0].startsWith('LLEN'))
+      this.lost = 'a confirmed push is not in its list'
     if (last?.lines[0] === PUSH) return [last.reply === null ? `DEL ${EMPTIED}` : `LLEN ${EMPTIED}`]
     return last?.reply === null ? [`DEL ${EMPTIED}`] : [PUSH]
   }
@@ -79,7 +80,7 @@ export class Impatient {
     const connection = new Connection(this.world, this.life, this.proxies, timeoutMs, this.crossed)
     const next = (last?: Call): void => {
       if (this.isStopping) return void (--this.working === 0 && this.readAll(connection))
-      const call: Call = { lines: plan(last), attempts: [], reply: null, excuse: null }
+      const call: Call = { lines: plan(last), attempts: [], reply: null }
       this.calls.push(call)
       // Its next request, which may equal one that it gave up on, is then the first of a connection.
       if (call.lines[0] === PUSH && last?.lines[0].startsWith('DEL')) connection.close()
@@ -88,14 +89,15 @@ export class Impatient {
     const attempt = (call: Call): void =>
       connection.ask(
         call.lines,
-        sent => {
-          call.excuse ??= this.unseen(call.attempts)
-          call.attempts.push(sent)
-        },
+        sent => call.attempts.push(sent),
         replies => {
           const reply = replies?.at(-1) ?? null
-          call.excuse ??= this.unreported(call.attempts)
-          if (reply === null && resends && time.now - (call.attempts[0]?.at ?? time.now) < RESEND_MAX_MS && !this.isStopping)
+          if (
+            reply === null &&
+            resends &&
+            time.now - (call.attempts[0]?.at ?? time.now) < RESEND_MAX_MS &&
+            !this.isStopping
+          )
             return attempt(call)
           call.reply = reply === null || reply.startsWith('-') ? null : reply
           if (reply?.startsWith('-') && !REFUSAL.test(reply) && !/not run again|may have hung/.test(reply))
@@ -105,20 +107,6 @@ export class Impatient {
       )
     this.working++
     next()
-  }
-
-  /** When a request is sent again. */
-  private unseen(earlier: readonly Attempt[]): Excuse | null {
-    if (earlier.some(({ life }) => !life.alive || life.isPaused)) return 'ended proxy'
-    const isUnseen = ({ socket }: Attempt): boolean => this.crossed.has(socket) || socket.peer?.isClosed === false
-    return earlier.some(isUnseen) ? 'crossed close' : null
-  }
-
-  /** When its last attempt has ended. */
-  private unreported(attempts: readonly Attempt[]): Excuse | null {
-    const others = attempts.filter(({ proxy }) => proxy !== attempts.at(-1)!.proxy)
-    if (attempts.slice(0, -1).some(({ life }) => !life.alive)) return 'ended proxy'
-    return others.some(({ node }) => node.backend.isOwing) ? 'unreported request' : null
   }
 
   private readAll(connection: Connection): void {
@@ -132,6 +120,10 @@ export class Impatient {
     )
   }
 
+  private mostRuns({ attempts }: Call): number {
+    return 1 + attempts.slice(0, -1).filter(({ socket }) => this.crossed.has(socket)).length
+  }
+
   /** After `isDone`: what is wrong, or null. Each excuse that was needed goes to `use`. */
   judge(use: (excuse: Excuse) => void): string | null {
     const { calls, final } = this
@@ -140,16 +132,16 @@ export class Impatient {
       final[1].split('\r\n').filter(line => /^\d/.test(line)),
       job => job,
     )
-    for (const [job, { excuse, lines, reply }] of calls.entries()) {
+    for (const [job, { lines, reply }] of calls.entries()) {
       const n = copies.get(`${job}`)?.length ?? 0
       if (!lines.includes(`RPUSH ${JOBS} ${job}`)) continue
       if (n === 0 && reply !== null) return `job ${job} was confirmed, and is missing`
-      if (n > 1 && excuse === null) return `job ${job} was pushed ${n} times: ${timesOf(calls[job])}`
-      if (n > 1) use(excuse!)
+      if (n > this.mostRuns(calls[job])) return `job ${job} was pushed ${n} times: ${timesOf(calls[job])}`
+      if (n > 1) use('crossed close')
     }
     const increments = calls.filter(({ lines }) => lines[0].startsWith('INCR'))
     const values = increments.flatMap(({ reply }) => (reply === null ? [] : Number(reply.slice(1))))
-    const most = increments.reduce((sum, { attempts, excuse }) => sum + (excuse ? attempts.length : 1), 0)
+    const most = increments.reduce((sum, call) => sum + this.mostRuns(call), 0)
     const counter = Number(final[0].split('\r\n')[1] ?? 0)
     if (new Set(values).size < values.length) return 'two increments have got the same reply'
     if (values.some(value => value > counter)) return `a confirmed increment is beyond ${counter}`
@@ -171,7 +163,13 @@ class Connection {
   private readonly timeoutMs: number
   private readonly crossed: Set<Socket>
 
-  constructor(world: World, life: Life, proxies: readonly ProxyMachine[], timeoutMs: number, crossed: Set<Socket>) {
+  constructor(
+    world: World,
+    life: Life,
+    proxies: readonly ProxyMachine[],
+    timeoutMs: number,
+    crossed: Set<Socket>,
+  ) {
     this.world = world
     this.life = life
     this.proxies = proxies
@@ -180,10 +178,16 @@ class Connection {
   }
 
   /** `done` gets null after a timeout, or if the connection has closed. */
-  ask(lines: readonly string[], sent: (attempt: Attempt) => void, done: (replies: string[] | null) => void): void {
+  ask(
+    lines: readonly string[],
+    sent: (attempt: Attempt) => void,
+    done: (replies: string[] | null) => void,
+  ): void {
     if (this.open === null) {
       this.dial()
-      return this.await(1, replies => (replies?.[0] === '+OK' ? this.ask(lines, sent, done) : this.fail(done)))
+      return this.await(1, replies =>
+        replies?.[0] === '+OK' ? this.ask(lines, sent, done) : this.fail(done),
+      )
     }
     const bytes = requests(lines)
     sent({ ...this.open, at: this.world.time.now })
@@ -213,7 +217,6 @@ class Connection {
     const socket = this.world.network.dial(this.life, proxy.host, 6379, {
       opened: () => {
         const bytes = requests(['SELECT 1'])
-        this.open = { proxy, node: proxy.node, life: proxy.life, socket }
         socket.send(bytes, 0, bytes.length)
       },
       data: (chunk, n) => {
@@ -232,7 +235,7 @@ class Connection {
         this.take(null)
       },
     })
-    this.open = { proxy, node: proxy.node, life: proxy.life, socket }
+    this.open = { proxy, socket }
   }
 
   close(): void {

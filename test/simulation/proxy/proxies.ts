@@ -81,7 +81,8 @@ export class Proxies {
     const until = time.now + LAST_REPLIES_MS
     for (const each of this.applications) each.stop()
     if (this.impatient !== null) this.impatient.isStopping = true
-    while (time.now < until && ![this.impatient, ...this.applications].every(each => each?.isDone ?? true)) await step()
+    while (time.now < until && ![this.impatient, ...this.applications].every(each => each?.isDone ?? true))
+      await step()
     this.judgeResends()
     for (const each of this.applications) if (!each.isDone) each.complain('a reply or an element never comes')
   }

@@ -168,6 +168,52 @@ test('a new connection does not wait for sessions that have ended with the forme
   expect(resend(it, ['INCR n']), 'the reply').toEqual([':2'])
 })
 
+test.each(['dies with the primary', 'is cut off', 'is killed'])(
+  'if a proxy %s, an equal write is refused once',
+  fault => {
+    const it = start()
+    const { proxy, servers, world } = it
+    const other = { ...it, proxy: secondProxy(it) }
+    const [counter, consumer] = [connect(it), connect(it, 'RPUSH jobs a b')]
+    it.unheard(counter, 'INCR n')
+    it.unheard(consumer, 'LPOP jobs')
+    if (fault === 'is killed') proxy.kill()
+    else proxy.losePower()
+    if (fault === 'dies with the primary') servers[0].losePower()
+    world.run(1000)
+    expect(connect(other).ask('INCR n'), 'the reply').toEqual(NOT_AGAIN)
+    expect(connect(other).ask('INCR n')).toBe(':2')
+    expect(connect(other).ask('LPOP jobs'), 'a pop').toBe('$1\r\nb')
+  },
+)
+
+test('the writes of quiet clients are in no doubt when their proxy dies', () => {
+  const it = start()
+  const { proxy, servers, world } = it
+  const other = { ...it, proxy: secondProxy(it) }
+  connect(it, 'INCR n')
+  connect(it, 'INCR m')
+  world.run(400)
+  expect(connect(other).ask('INCR n'), 'beside them').toBe(':2')
+  world.run(2500)
+  proxy.losePower()
+  servers[0].losePower()
+  world.run(1000)
+  expect(connect(other).ask('INCR m'), 'at the next primary').toBe(':2')
+})
+
+test('a write that waits for its quorum is in no doubt', () => {
+  const it = start('durable', ['quorum-timeout 5000'])
+  const { servers, world } = it
+  const [first, second] = [connect(it), connect(it)]
+  for (const server of servers) server.disk.syncMs = 1500
+  first.send('INCR n')
+  world.run(350)
+  second.send('INCR n')
+  world.runUntil(() => first.replies.length + second.replies.length === 2)
+  expect([...first.replies, ...second.replies]).toEqual([':1', ':2'])
+})
+
 test('a primary that wakes runs no request whose client has given up', () => {
   const it = start()
   const { servers, world } = it

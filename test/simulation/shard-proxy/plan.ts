@@ -1,6 +1,7 @@
 /* What a seed stands for with proxies before shards: that of `cluster-quorum`, and faults of the proxies. */
-import type { ProxyPlan } from '../proxy/proxies.ts'
+
 import { type ShardPlan, shardPlanOf } from '../cluster-quorum/plan.ts'
+import type { ProxyPlan } from '../proxy/proxies.ts'
 import { strained } from '../scenarios/strains.ts'
 import { SeededRandom } from '../world/random.ts'
 

@@ -47,8 +47,11 @@ export class RoutedRun extends ShardRun {
     const proxies = ['10.0.3.1', '10.0.3.2'].map(host => new ProxyMachine(world, host, [], config))
     const checksOrder = order !== 'slot' && !plan.faults.some(({ kind }) => kind === 'clock jump')
     this.site = { ...shards.subject, proxies, sentinels: [] }
-    this.proxies = new Proxies(this.site, { proxies: true, timeouts: plan.timeouts }, this.tally, (_, why, client) =>
-      this.excuse(why, client),
+    this.proxies = new Proxies(
+      this.site,
+      { proxies: true, timeouts: plan.timeouts },
+      this.tally,
+      (_, why, client) => this.excuse(why, client),
     )
     this.proxies.Application = applicationWith({
       tags: lists,

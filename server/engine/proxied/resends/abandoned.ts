@@ -23,7 +23,11 @@ export interface Abandoned {
 
 /** What a request has in common with its resend. Offsets and replies are those of one sync set. */
 export function keyOf(setId: string, addr: string, user: string, digest: string): string {
-  return hexDigest(latin1Bytes(`${setId} ${addr.slice(0, addr.lastIndexOf(':'))} ${digest} ${user}`))
+  return hexDigest(latin1Bytes(`${setId} ${hostOf(addr)} ${digest} ${user}`))
+}
+
+export function hostOf(addr: string): string {
+  return addr.slice(0, addr.lastIndexOf(':'))
 }
 
 export class AbandonedRequests {

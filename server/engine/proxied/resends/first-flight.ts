@@ -9,20 +9,23 @@ import { digestOf } from '../../../../shared/resp/proxy-resends.ts'
 import { endTransaction } from '../../transaction.ts'
 import type { ProxyLinks } from '../proxy-links.ts'
 import { MAY_LOG } from '../recorder.ts'
-import { keyOf } from './abandoned.ts'
-import { isPlain, remedyFor } from './remedy.ts'
+import { type Abandoned, keyOf } from './abandoned.ts'
+import { Fingerprints } from './fingerprint.ts'
+import { isPlain, isRisky, remedyFor } from './remedy.ts'
 
 const RESENDS_IN_POOL = /^go-redis\b/
 const DOOMED = clientState.dirtyCas | clientState.dirtyExec
-const NOT_AGAIN = 'ERR This request has not run again: it has run on a connection that ended before the reply'
+const NOT_AGAIN = 'ERR This request has not run again: an equal one has run on a connection that has ended'
+const UNKNOWN: Uint8Array = Buffer.alloc(0)
 
 export class FirstFlight {
   isOver = false
+  readonly fingerprints: Fingerprints
   private readonly links: ProxyLinks
   private readonly client: Client
   /** When the connection was opened, wall-clock ms; 0 once it has seen a reply about data. */
   private openedAt: number
-  /** It has sent a request about data that was no resend. */
+  /** It has sent a request about data that was no resend, or the last of a pipeline that was. */
   private hasStrayed = false
   private hasEnded = false
 
@@ -30,25 +33,27 @@ export class FirstFlight {
     this.links = links
     this.client = client
     this.openedAt = openedAt
+    this.fingerprints = new Fingerprints(client)
   }
 
-  /** Whether the request has to wait until all proxies have reported their abandoned ones. */
+  /** Whether the request has to wait until a proxy has said what became of an equal one. */
   mustWait(entry: CommandEntry, args: Args): boolean {
-    return this.links.awaited.exist && this.mayBeResend(entry, args)
+    const { doubts } = this.links
+    return this.mayBeResend(entry, args) && doubts.exist && doubts.holds(this.fingerprints.of(entry, args))
   }
 
   /** The request is about to run. Returns true if it has got its reply instead. */
   answers(entry: CommandEntry, args: Args): boolean {
     const { client } = this
-    const outcome =
-      this.links.abandoned.isEmpty || !this.mayBeResend(entry, args) ? null : this.match(entry, args)
-    this.hasStrayed ||= outcome === null && (entry.keys.any || entry.name === 'exec')
+    const earlier = this.mayBeResend(entry, args) ? this.match(entry, args) : null
+    const isAnswered = earlier !== null && this.remedy(entry, args, earlier)
+    this.hasStrayed ||= earlier?.isLast ?? (entry.keys.any || entry.name === 'exec')
     if (!this.hasEnded && this.hasStrayed && client.parser.unparsed() === 0) {
       this.hasEnded = true
       this.openedAt = 0
       this.isOver = !RESENDS_IN_POOL.test(client.libName)
     }
-    return outcome === 'answered'
+    return isAnswered
   }
 
   private get sentBefore(): number {
@@ -62,22 +67,46 @@ export class FirstFlight {
     return (entry.flags & MAY_LOG) !== 0 && (client.parser.unparsed() > 0 || !isPlain({ entry, args }))
   }
 
-  private match(entry: CommandEntry, args: Args): 'answered' | 'run' | null {
+  private requestsOf(entry: CommandEntry, args: Args): Queued[] {
+    return entry.name === 'exec' ? this.client.queue! : [{ entry, args }]
+  }
+
+  private match(entry: CommandEntry, args: Args): Abandoned | null {
     const { client } = this
-    const { abandoned, ctx, reign, server } = this.links
-    const isExec = entry.name === 'exec'
-    const requests: Queued[] = isExec ? client.queue! : [{ entry, args }]
-    const all = [...(isExec ? requests.map(each => each.args) : []), args]
-    const key = keyOf(reign.setId(), client.addr, client.user, digestOf(client.db, client.resp3, all))
-    const earlier = abandoned.take(key, this.sentBefore)
-    if (earlier === null) return null
+    const { abandoned, doubts, reign } = this.links
+    const key = (): string => {
+      const queued = entry.name === 'exec' ? client.queue!.map(each => each.args) : []
+      return keyOf(
+        reign.setId(),
+        client.addr,
+        client.user,
+        digestOf(client.db, client.resp3, [...queued, args]),
+      )
+    }
+    const earlier = abandoned.isEmpty ? null : abandoned.take(key(), this.sentBefore)
+    const left = earlier === null && doubts.exist ? doubts.take(this.fingerprints.of(entry, args)) : null
+    if (left === null || !isRisky(this.requestsOf(entry, args))) return earlier
+    // By way of the log, so that the error has a trailer, and is repeated if it is lost too.
+    abandoned.keep(key(), '', { sentAt: 0, offset: -1, isLast: left === 0, reply: UNKNOWN })
+    return abandoned.take(key(), 1)
+  }
+
+  /** Returns false if the request runs again. */
+  private remedy(entry: CommandEntry, args: Args, { isLast, offset, reply }: Abandoned): boolean {
+    const { client } = this
+    const { ctx, server } = this.links
     ctx.client = client
     ctx.db = server.keyspace.databases[client.db]!
-    const remedy = remedyFor(ctx, requests, earlier.offset, earlier.isLast || client.parser.unparsed() > 0)
-    if (remedy === 'run') return 'run'
-    if (isExec) endTransaction(server, client)
-    if (remedy === 'answer' && earlier.reply.length > 0) server.reply.raw(earlier.reply)
+    const remedy = remedyFor(
+      ctx,
+      this.requestsOf(entry, args),
+      offset,
+      isLast || client.parser.unparsed() > 0,
+    )
+    if (remedy === 'run') return false
+    if (entry.name === 'exec') endTransaction(server, client)
+    if (remedy === 'answer' && reply.length > 0) server.reply.raw(reply)
     else server.reply.error(NOT_AGAIN)
-    return 'answered'
+    return true
   }
 }

@@ -4,7 +4,7 @@
  */
 import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import type { Queued } from '../../../../shared/client/client.ts'
-import { flagBit } from '../../../../shared/command/entry.ts'
+import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import { FoundKeys } from '../../../../shared/command/found-keys.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { REQUEST, RequestParser } from '../../../../shared/resp/request-parser.ts'
@@ -37,6 +37,20 @@ const found = new FoundKeys()
 /** Whether it simply runs again if it comes alone. */
 export function isPlain({ entry: { name }, args }: Queued): boolean {
   return PLAIN.has(name) && (name !== 'set' || !hasWord(args, 3, /^(NX|GET|IF.*)$/))
+}
+
+/** Whether a second run would write again, or get a reply that misleads. */
+export function mindsRepetition(entry: CommandEntry, args: Args): boolean {
+  const { flags, name } = entry
+  if (name === 'set') return args.argc > 3 && !isPlain({ entry, args })
+  return (flags & MAY_LOG) !== 0 && (name === 'setnx' || !isIdempotent({ entry, args }))
+}
+
+/** Whether a request has to be refused if nobody knows whether it is a resend. Another pop loses nothing more. */
+export function isRisky(requests: readonly Queued[]): boolean {
+  return requests.some(
+    each => (each.entry.flags & MAY_LOG) !== 0 && !isIdempotent(each) && !TAKES.has(each.entry.name),
+  )
 }
 
 /**

@@ -1,0 +1,91 @@
+/**
+ * The writes of which nobody has said whether their clients got the replies, because their proxy is silent or
+ * gone. The session table has their fingerprints. An equal request, which may be a resend through another
+ * proxy, waits for that word.
+ */
+import type { Server } from '../../server.ts'
+
+/** A proxy acknowledges the replies of a quiet session sooner. */
+const QUIET_MS = 300
+/** A proxy that has not spoken for its session by then is taken for dead. A timeout may end after a second. */
+const AWAITED_MS = 800
+/** No client resends later. A connection that was cut off stays open for much longer. */
+const QUIET_MAX_MS = 60_000
+const REVIEW_MS = 100
+
+/** The connection of a session. */
+export interface Witness {
+  /** For how long it has owed an acknowledgement of the reply with that number, and could have given it. */
+  owesMs(number: number): number
+}
+
+export class Doubts {
+  private readonly server: Server
+  private readonly open: ReadonlyMap<string, Witness>
+  /** The IDs of the sessions by their fingerprints, as of the last review. */
+  private sessions = new Map<number, Set<string>>()
+  /** When a request first waited for each. */
+  private awaitedAt = new Map<string, number>()
+  private reviewedAt = Number.NEGATIVE_INFINITY
+
+  constructor(server: Server, open: ReadonlyMap<string, Witness>) {
+    this.server = server
+    this.open = open
+  }
+
+  get exist(): boolean {
+    if (this.server.keyspace.state.steadyNow - this.reviewedAt >= REVIEW_MS) this.review()
+    return this.sessions.size > 0
+  }
+
+  /** A session has lost its connection. If its client has had its replies, they are in no doubt. */
+  disconnected(id: string, acked: number): void {
+    const entry = this.server.sessionTable.entries.get(id)
+    if (entry === undefined || entry.fingerprints.length === 0) return
+    if (acked >= entry.last) entry.fingerprints.length = 0
+    else this.reviewedAt = Number.NEGATIVE_INFINITY
+  }
+
+  /** Whether a request with that fingerprint has to wait. */
+  holds(fingerprint: number): boolean {
+    const now = this.server.keyspace.state.steadyNow
+    const ages = this.find(fingerprint).map(id => now - this.awaitedAt.getOrInsert(id, now))
+    return ages.some(age => age < AWAITED_MS)
+  }
+
+  /** Ends the doubt about one write. Returns how many its session has left, or null if there was none. */
+  take(fingerprint: number): number | null {
+    const [id] = this.find(fingerprint)
+    if (id === undefined) return null
+    const { fingerprints } = this.server.sessionTable.entries.get(id)!
+    fingerprints.splice(fingerprints.indexOf(fingerprint), 1)
+    return fingerprints.length
+  }
+
+  private find(fingerprint: number): string[] {
+    const { entries } = this.server.sessionTable
+    const ids = [...(this.sessions.get(fingerprint) ?? [])]
+    return ids.filter(id => this.isInDoubt(id) && entries.get(id)!.fingerprints.includes(fingerprint))
+  }
+
+  private isInDoubt(id: string): boolean {
+    const { confirmation, sessionTable } = this.server
+    const entry = sessionTable.entries.get(id)
+    if (entry === undefined || entry.fingerprints.length === 0) return false
+    const link = this.open.get(id)
+    if (link === undefined) return true
+    const owedMs = entry.offset < confirmation.commit.offset ? link.owesMs(entry.last) : 0
+    return owedMs >= QUIET_MS && owedMs < QUIET_MAX_MS
+  }
+
+  private review(): void {
+    const { keyspace, sessionTable } = this.server
+    this.reviewedAt = keyspace.state.steadyNow
+    this.sessions = new Map()
+    for (const [id, { fingerprints }] of sessionTable.entries) {
+      if (fingerprints.length === 0 || !this.isInDoubt(id)) continue
+      for (const each of fingerprints) this.sessions.getOrInsertComputed(each, () => new Set()).add(id)
+    }
+    this.awaitedAt = new Map([...this.awaitedAt].filter(([id]) => this.isInDoubt(id)))
+  }
+}
