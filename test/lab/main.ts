@@ -17,6 +17,7 @@ import { type Result, runCampaign } from './campaign.ts'
 import { python } from './clients/client.ts'
 import { compareClusterFailover } from './cluster-failover.ts'
 import { runDamage } from './damage/part.ts'
+import { runDefaults } from './defaults/part.ts'
 import { runImport } from './import/part.ts'
 import { incidents, isIncident, tlsPort } from './incidents.ts'
 import { connections, pipeline, valueBytes } from './load.ts'
@@ -61,8 +62,7 @@ function missingProgram(options: Options): string | undefined {
     return `The lab needs redis-py for ${python}: install the package python3-redis.`
   }
   if (
-    options.part === 'proxy' &&
-    options.deployment === 'sentinels' &&
+    (options.part === 'defaults' || (options.part === 'proxy' && options.deployment === 'sentinels')) &&
     spawnSync('sh', ['-c', `command -v sidekiq && ${python} -c 'import celery'`]).status !== 0
   ) {
     return 'The lab needs job queues: install the packages python3-celery and ruby-sidekiq.'
@@ -184,6 +184,7 @@ if (options.part === 'faults') {
     sites: runSites,
     buffers: runBuffers,
     jobs: runJobs,
+    defaults: runDefaults,
   }
   const wrong = await parts[options.part](options, directory)
   console.log(['', machine(), ...wrong].join('\n'))

@@ -23,6 +23,7 @@ const parts = [
   'sites',
   'buffers',
   'jobs',
+  'defaults',
 ] as const
 
 export interface Options extends Omit<Plan, 'directory'> {
@@ -75,7 +76,7 @@ const shapeNames = Object.keys(shapes) as ShapeName[]
 
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part'], isCluster: boolean) {
-  if (part === 'damage') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
+  if (part === 'damage' || part === 'defaults') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
   if (['damage-up', 'soak', 'sites', 'jobs', 'power'].includes(part))
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part === 'buffers') {
@@ -184,7 +185,7 @@ export function parseOptions(args: string[]): Options {
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer(
       'ROUNDS',
-      given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : '5'),
+      given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : part === 'defaults' ? '1' : '5'),
       0,
       1000,
     ),

@@ -5,6 +5,7 @@ import { Appliance } from './appliance/appliance.ts'
 import { LabCluster } from './cluster.ts'
 import { Rounds } from './damage/rounds.ts'
 import { startLabSite, startUpSite } from './damage/sites.ts'
+import { Trial } from './defaults/trial.ts'
 import type { DeploymentName, Settings } from './deployment.ts'
 import { Experiment, type ExperimentSettings } from './experiment.ts'
 import type { FaultName, faults } from './faults.ts'
@@ -26,6 +27,7 @@ let rounds: Rounds
 let proxy: ProxyExperiment
 let search: VectorSearch
 let soak: Soak
+let trial: Trial
 const drill = new Drill()
 
 const calls = {
@@ -75,6 +77,12 @@ const calls = {
   followSite: (isFar: boolean, ms: number) => drill.follow(isFar, ms),
   switchSites: () => drill.switch(),
   loseSite: () => drill.lose(),
+  async startDefaults(isCluster: boolean, directory: string, names: string[]) {
+    trial = new Trial(network, isCluster)
+    await trial.start(directory, names)
+  },
+  strikeDefaults: (fault: string) => trial.strike(fault),
+  finishDefaults: () => trial.finish(),
   judgeJobs: (plan: Plan, directory: string) => judgeReal(network, plan, directory),
 }
 
