@@ -12,6 +12,7 @@ import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import { IdleHellos } from '../log/idle-hellos.ts'
+import { isNotification } from '../log/message-log.ts'
 import { wrapMessage } from '../log/optional-commands.ts'
 import type { Published } from './above.ts'
 import type { Gates } from './admission/gates.ts'
@@ -115,6 +116,7 @@ export class ServerHost implements CommandHost {
     const mayRelay = isOwn && !isSharded && this.routing === 'nested' && !isHelloChannel(args, 1)
     if (mayRelay && clusterMessages.relay(args.view(1), args.view(2))) return 'relayed'
     const isNumbered = this.number(args, isSharded)
+    if (keyspace.state.applying && isNotification(args)) return 'notification copy'
     if (clusterMessages === null || !keyspace.state.applying) return isNumbered ? 'numbered' : 'plain'
     clusterMessages.applied(isSharded)
     return 'copy'
@@ -147,7 +149,8 @@ export class ServerHost implements CommandHost {
 
   passMessage(args: Args, isSharded: boolean, kind: MessageKind): void {
     const { clusterMessages, confirmation } = this.server
-    if (kind === 'copy' || (!isSharded && isHelloChannel(args, 1) && this.omitsHello())) return
+    if (kind === 'copy' || kind === 'notification copy') return
+    if (!isSharded && isHelloChannel(args, 1) && this.omitsHello()) return
     if (clusterMessages === null) return this.logUnchanged(args, true)
     const routed = this.routing
     // In a cluster only proxies need it there: to replay it, or to learn whether it has run.

@@ -3,7 +3,7 @@
  * a gate is closed. `Engine.execute` has the short path.
  */
 import { type Client, clientState, MUTED } from '../../shared/client/client.ts'
-import type { CommandEntry } from '../../shared/command/entry.ts'
+import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { CommandTable } from '../../shared/command/table.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { ReplyWriter } from '../../shared/resp/reply-writer.ts'
@@ -87,8 +87,13 @@ export class LongPath {
       if (!again && link?.answersResend(entry, args)) return
       const { state } = this.server.keyspace
       state.noTouch = client.has(clientState.noTouch)
+      const { notifications, replicationLog } = this.server
+      const isJoined = (entry.flags & flagBit.write) !== 0 && entry.keys.any && notifications.begin()
+      const { end } = replicationLog
       if (this.router?.stats.enabled) this.router.stats.call(this.engine, client, entry, args, again)
       else this.engine.call(client, entry, args)
+      if (isJoined) notifications.commit()
+      if (isJoined && replicationLog.end !== end) client.logged = replicationLog.end
       state.noTouch = false
       throttle?.ran(client, entry, args)
       const { monitors } = this.server

@@ -6,7 +6,15 @@ import type { EventClass, KeyEvents, KeyNotices } from '../keyspace/key-events.t
 /** Event classes by bit number. */
 const CLASSES = 'g$lshzxetnmdoca'
 
+/** Puts them into the log for the subscribers behind proxies. */
+export interface NotificationKeeper extends Pick<KeyNotices, 'begin' | 'commit'> {
+  /** Whether those subscribers get it from the log. */
+  keep(channel: Uint8Array, message: Uint8Array): boolean
+}
+
 export class Notifications implements KeyNotices {
+  /** Set by the engine. */
+  keeper!: NotificationKeeper
   private readonly pubsub: PubSub
   private readonly events: KeyEvents
   /** The enabled classes, as bits. */
@@ -47,16 +55,31 @@ export class Notifications implements KeyNotices {
     return (this.classes & (1 << CLASSES.indexOf(cls))) !== 0
   }
 
+  begin(): boolean {
+    return this.classes !== 0 && this.keeper.begin()
+  }
+
+  commit(): void {
+    this.keeper.commit()
+  }
+
   publish(event: string, db: number, key: Uint8Array): void {
+    // A read changes nothing, and may run again at another primary.
+    const mayKeep = event !== 'keymiss'
     const name = latin1Bytes(event)
-    if (this.toKeys) this.pubsub.notify(Buffer.concat([latin1Bytes(`__keyspace@${db}__:`), key]), name)
-    if (this.toEvents) this.pubsub.notify(latin1Bytes(`__keyevent@${db}__:${event}`), key)
+    if (this.toKeys) this.send(Buffer.concat([latin1Bytes(`__keyspace@${db}__:`), key]), name, mayKeep)
+    if (this.toEvents) this.send(latin1Bytes(`__keyevent@${db}__:${event}`), key, mayKeep)
+  }
+
+  private send(channel: Uint8Array, message: Uint8Array, mayKeep = true): void {
+    const isKept = mayKeep && this.keeper.keep(channel, message)
+    this.pubsub.publish(channel, message, isKept ? 'kept notification' : 'notification')
   }
 
   publishFields(event: string, db: number, key: Uint8Array, fields: readonly Uint8Array[]): void {
     const { toFields } = this
     const send = (kind: string, channel: readonly Part[], message: readonly Part[]): void => {
-      this.pubsub.notify(joined([`__${kind}@${db}__:`, ...channel]), joined(message))
+      this.send(joined([`__${kind}@${db}__:`, ...channel]), joined(message))
     }
     const list = joined(fields.flatMap((field, i) => [`${i === 0 ? '' : ','}${field.length}:`, field]))
     if (toFields.includes('S')) send('subkeyspace', [key], [`${event}|`, list])

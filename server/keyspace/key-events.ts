@@ -62,6 +62,9 @@ export interface KeyWatch {
 /** Keyspace notifications. */
 export interface KeyNotices {
   wants(cls: EventClass): boolean
+  /** Before a change. If it returns true, the log has that in one transaction with its notifications, until `commit`. */
+  begin(): boolean
+  commit(): void
   publish(event: string, db: number, key: Uint8Array): void
   publishFields(event: string, db: number, key: Uint8Array, fields: readonly Uint8Array[]): void
 }
@@ -227,8 +230,10 @@ export class KeyEvents {
 
   /** A key was deleted because it had expired. */
   expired(db: number, key: Uint8Array): void {
+    const isJoined = this.notices?.begin()
     this.log?.expired(db, key)
     this.removed(db, key, 'x', 'expired')
+    if (isJoined) this.notices!.commit()
   }
 
   /**
@@ -236,17 +241,21 @@ export class KeyEvents {
    * deleted with the last of them.
    */
   fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], gone: boolean, areMembers: boolean): void {
+    const isJoined = this.notices?.begin()
     this.log?.fieldsExpired(db, key, fields, areMembers)
     this.noted(db, key, 0, key.length, areMembers ? 's' : 'h', areMembers ? 'sexpired' : 'hexpired')
     if (this.fieldsWanted && !areMembers) this.fieldsNoted(db, key, 'hexpired', fields)
     if (gone) this.noted(db, key, 0, key.length, 'g', 'del')
     this.touched(db, key, 0, key.length, false)
+    if (isJoined) this.notices!.commit()
   }
 
   /** A key was evicted. */
   evicted(db: number, key: Uint8Array): void {
+    const isJoined = this.notices?.begin()
     this.log?.evicted(db, key)
     this.removed(db, key, 'e', 'evicted')
+    if (isJoined) this.notices!.commit()
   }
 
   /** The server itself has deleted a key: as in Redis, the notification precedes the invalidation. */

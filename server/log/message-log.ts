@@ -11,9 +11,17 @@ import type { Args } from '../../shared/resp/args.ts'
 /** Twice what a subscriber may leave unread by default. */
 export const MESSAGE_BYTES_MAX: number = 64 << 20
 const PAGE_BYTES = 256 * 1024
-/** The time, the two lengths, and whether it is for a shard channel. */
+/** The time, the two lengths, and its sort. */
 const HEAD_BYTES = 17
+const [PLAIN, SHARDED, NOTIFICATION] = [0, 1, 2]
 const EMPTY = viewedBuffer(0)
+
+/** A log has a keyspace notification as PUBLISH in this spelling, so that every reader counts it. */
+export const NOTIFY = 'pUbLiSh'
+
+export function isNotification(args: Args): boolean {
+  return args.buf[args.off[0]! + 1] === NOTIFY.charCodeAt(1) && args.text(0) === NOTIFY
+}
 
 /** Consecutive messages, which are dropped together. */
 export interface Page {
@@ -31,6 +39,7 @@ export interface Message {
   /** When this server got it, by the monotonic clock. */
   readonly atUs: number
   readonly isSharded: boolean
+  readonly isNotification: boolean
   readonly channel: Uint8Array
   readonly text: Uint8Array
   /** The place of the next one. */
@@ -90,7 +99,7 @@ export class MessageLog {
       ring.view.setFloat64(at, nowUs, true)
       ring.view.setUint32(at + 8, channelBytes, true)
       ring.view.setUint32(at + 12, textBytes, true)
-      ring[at + 16] = isSharded ? 1 : 0
+      ring[at + 16] = isSharded ? SHARDED : isNotification(args) ? NOTIFICATION : PLAIN
       copyBytes(args.buf, args.off[1]!, ring, at + HEAD_BYTES, channelBytes)
       copyBytes(args.buf, args.off[2]!, ring, at + HEAD_BYTES + channelBytes, textBytes)
       page.end += size
@@ -138,7 +147,8 @@ export class MessageLog {
     const end = textAt + ring.view.getUint32(at + 12, true)
     return {
       atUs: ring.view.getFloat64(at, true),
-      isSharded: ring[at + 16] === 1,
+      isSharded: ring[at + 16] === SHARDED,
+      isNotification: ring[at + 16] === NOTIFICATION,
       channel: ring.subarray(at + HEAD_BYTES, textAt),
       text: ring.subarray(textAt, end),
       end,

@@ -104,6 +104,7 @@ export type Queued = { entry: CommandEntry; args: Args }
 /**
  * - `numbered`: another server may have to finish its delivery, so the patterns are taken in order
  * - `notification`: of the keyspace
+ * - `kept notification`: one that the subscribers of proxies get from the log, as a `notification copy`
  *
  * In a cluster:
  * - `copy`: from the primary's log; all but the subscribers of proxies get it by the bus
@@ -113,7 +114,16 @@ export type Queued = { entry: CommandEntry; args: Args }
  * - `stray`: a proxy expected its subscribers at another node, so later messages may have overtaken it
  */
 export type MessageKind =
-  'plain' | 'numbered' | 'notification' | 'copy' | 'unnumbered copy' | 'relayed' | 'kept' | 'stray'
+  | 'plain'
+  | 'numbered'
+  | 'notification'
+  | 'kept notification'
+  | 'notification copy'
+  | 'copy'
+  | 'unnumbered copy'
+  | 'relayed'
+  | 'kept'
+  | 'stray'
 
 /** Keeps a proxy informed of where its client is in the messages (server/engine/proxied/messages). */
 export interface MessageFeed {

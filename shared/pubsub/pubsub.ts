@@ -111,18 +111,13 @@ export class PubSub {
       else matching.push(pattern)
     }
     if (matching === null) return receivers
-    if ((kind === 'numbered' || kind === 'copy') && matching.length > 1)
-      matching.sort((a, b) => (a.name < b.name ? -1 : 1))
+    if (isCounted(kind) && matching.length > 1) matching.sort((a, b) => (a.name < b.name ? -1 : 1))
     for (const pattern of matching) {
       const readers = name === HELLO_CHANNEL ? withoutProxied(pattern.subscribers) : pattern.subscribers
       this.deliver(readers, [PMESSAGE, pattern.bytes, channel, message], kind)
       receivers += readers.size
     }
     return receivers
-  }
-
-  notify(channel: Uint8Array, message: Uint8Array): void {
-    this.publish(channel, message, 'notification')
   }
 
   /** Sends a message to the subscribers of a shard channel; returns their number. */
@@ -184,11 +179,16 @@ export class PubSub {
 }
 
 function isCopy(kind: MessageKind): boolean {
-  return kind === 'copy' || kind === 'unnumbered copy'
+  return kind === 'copy' || kind === 'unnumbered copy' || kind === 'notification copy'
+}
+
+/** Whether a proxy counts it. */
+export function isCounted(kind: MessageKind): boolean {
+  return kind === 'numbered' || kind === 'copy' || kind === 'notification copy'
 }
 
 function admits(link: ProxiedClient, kind: MessageKind): boolean {
-  return link.isMirror ? kind === 'notification' : link.feed.admits(kind)
+  return (!link.isMirror || kind.includes('notification')) && link.feed.admits(kind)
 }
 
 const ARRAY = 0x2a

@@ -76,7 +76,8 @@ const shapeNames = Object.keys(shapes) as ShapeName[]
 
 /** What a part takes, and its kinds of faults by default. */
 function choicesOf(part: Options['part'], isCluster: boolean) {
-  if (part === 'damage' || part === 'defaults') return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
+  if (part === 'damage' || part === 'defaults')
+    return { systems: ['quorum'], deployments, kinds: [], usualKinds: [] } as const
   if (['damage-up', 'soak', 'sites', 'jobs', 'power'].includes(part))
     return { systems: ['quorum'], deployments: ['sentinels'], kinds: [], usualKinds: [] } as const
   if (part === 'buffers') {
@@ -185,7 +186,9 @@ export function parseOptions(args: string[]): Options {
     jobs: integer('JOBS', given.jobs || '2', 1, 64),
     rounds: integer(
       'ROUNDS',
-      given.rounds || damage?.rounds || (part === 'sites' || part === 'power' ? '20' : part === 'defaults' ? '1' : '5'),
+      given.rounds ||
+        damage?.rounds ||
+        (part === 'sites' || part === 'power' ? '20' : part === 'defaults' ? '1' : '5'),
       0,
       1000,
     ),

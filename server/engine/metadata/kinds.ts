@@ -31,6 +31,7 @@ export type Kind =
   | 'script-copy'
   | 'kept-login'
   | 'abandoned'
+  | 'notified'
   | 'index'
   | 'index-alias'
   | 'index-synonym'
@@ -77,6 +78,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   'kept-login': { version: 1, isOfShard: true },
   /** server/engine/proxied/resends/abandoned.ts */
   abandoned: { version: 1, isOfShard: true },
+  /** server/engine/proxied/messages/kept-notifications.ts */
+  notified: { version: 1, isOfShard: true },
   /** These four: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },

@@ -10,6 +10,7 @@ import type { Waiting } from '../waiting/waiting.ts'
 import { Batch } from './batch.ts'
 import { KeptLogins, type OpenSession } from './kept-logins.ts'
 import { Feeds } from './messages/feeds.ts'
+import { KeptNotifications } from './messages/kept-notifications.ts'
 import { AbandonedRequests } from './resends/abandoned.ts'
 import { Doubts, type Witness } from './resends/doubts.ts'
 import { RunningRequest } from './running-request.ts'
@@ -46,6 +47,7 @@ export class ProxyLinks {
   readonly propagation: Propagation
   readonly waiting: Waiting
   readonly feeds: Feeds
+  readonly notifications: KeptNotifications
   readonly batch: Batch
   readonly keptLogins: KeptLogins
   readonly abandoned: AbandonedRequests
@@ -73,6 +75,7 @@ export class ProxyLinks {
     this.abandoned = new AbandonedRequests(ctx.server)
     this.doubts = new Doubts(ctx.server, this.open)
     this.feeds = new Feeds(ctx.server, waiting)
+    this.notifications = new KeptNotifications(ctx.server, propagation, this)
   }
 
   cron(): void {
@@ -82,6 +85,7 @@ export class ProxyLinks {
     this.feeds.cron()
     this.keptLogins.cron(this.open, this.killed)
     if (this.feeds.subscribers.size > 0) this.numberMessages()
+    this.notifications.review()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId

@@ -78,7 +78,9 @@ export class Application {
     return {
       name,
       confirmed: accepted.length,
-      errors: Object.fromEntries([...Map.groupBy(texts, text => text)].map(([text, all]) => [text, all.length])),
+      errors: Object.fromEntries(
+        [...Map.groupBy(texts, text => text)].map(([text, all]) => [text, all.length]),
+      ),
       lost: missing.length + increments.length - values.size,
       repeated: ran.length - distinct.size + Math.max(0, surplus),
     }

@@ -69,7 +69,9 @@ export class Trial {
     const addresses = hosts.map(({ address }) => address)
     const said = await this.desk.shell(`holdfast init --hosts ${addresses} ${isCluster ? '--shards 3' : ''}`)
     await Promise.all(hosts.map(host => host.install(`holdfast-hosts/${host.name}`)))
-    await this.desk.shell(`${PASSWORD} ${/holdfast (members found|cluster create) (.*\\\n)*.*/.exec(said)[0]}`)
+    await this.desk.shell(
+      `${PASSWORD} ${/holdfast (members found|cluster create) (.*\\\n)*.*/.exec(said)[0]}`,
+    )
     await this.heal()
     const host = await network.addHost()
     this.balance(host)
@@ -83,7 +85,14 @@ export class Trial {
     const port = this.isCluster ? 16378 : 16379
     const servers = this.hosts.map(({ address }, i) => `server proxy${i} ${address}:${port} check`)
     const timeouts = ['timeout connect 1s', 'timeout client 1h', 'timeout server 1h']
-    const lines = ['listen url', 'bind :6379', 'balance roundrobin', 'option redispatch', ...timeouts, ...servers]
+    const lines = [
+      'listen url',
+      'bind :6379',
+      'balance roundrobin',
+      'option redispatch',
+      ...timeouts,
+      ...servers,
+    ]
     writeFileSync('haproxy.cfg', `${lines.join('\n  ')}\n`)
     host.spawn(['haproxy', '-q', '-db', '-f', 'haproxy.cfg'], { stdio: 'ignore' })
   }
@@ -97,7 +106,10 @@ export class Trial {
   private async work(more = 20): Promise<void> {
     for (const each of this.applications) {
       const wanted = each.lines('accepted').length + more
-      await until(() => (each.lines('accepted').length < wanted ? `${each.name} does not work` : undefined), 300_000)
+      await until(
+        () => (each.lines('accepted').length < wanted ? `${each.name} does not work` : undefined),
+        300_000,
+      )
     }
   }
 

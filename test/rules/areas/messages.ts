@@ -89,11 +89,6 @@ export const rules: Rule[] = [
     'this.isMarkConfirmed && !this.isConfirmed',
     'false',
   ]),
-  rule('keyspace notifications are a gap', 'not replayed: SUBSCRIBE __keyevent@0__:set', SILENT, [
-    FEED,
-    "notifies === '1' ||",
-    '',
-  ]),
   rule('the target of REDIRECT cannot move', 'invalidations is closed', SILENT, [
     LISTENER,
     'this.state.isBound = true',

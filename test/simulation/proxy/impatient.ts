@@ -70,9 +70,14 @@ export class Impatient {
   /** A push that is confirmed after the list was deleted is in the list, whatever became of an equal one. */
   private afterEmptying(last: Call | undefined): string[] {
     if (last?.reply === ':0' && last.lines[0].startsWith('LLEN'))
-      this.lost = 'a confirmed push is not in its list'
+      this.lost = `a confirmed push is not in its list: ${this.lastEmptyings()}`
     if (last?.lines[0] === PUSH) return [last.reply === null ? `DEL ${EMPTIED}` : `LLEN ${EMPTIED}`]
     return last?.reply === null ? [`DEL ${EMPTIED}`] : [PUSH]
+  }
+
+  private lastEmptyings(): string {
+    const calls = this.calls.filter(({ lines }) => lines[0].includes(EMPTIED)).slice(-8)
+    return calls.map(call => `${call.lines[0].split(' ')[0]} ${timesOf(call)} gets ${call.reply}`).join('; ')
   }
 
   private work(timeoutMs: number, resends: boolean, plan: (last: Call | undefined) => string[]): void {

@@ -327,21 +327,6 @@ test.each(['yes', 'no'])('a snapshot has the count, but no message (aof-use-rdb-
   expectClosed(it, client)
 })
 
-test.each([
-  ['SUBSCRIBE __keyevent@0__:set', 0],
-  ['PSUBSCRIBE __key*', 1],
-  ['PSUBSCRIBE *:k', 0],
-])('keyspace notifications are not replayed: %s', (line, from) => {
-  const it = start()
-  const [client, other] = [it.connect(line), it.connect('PSUBSCRIBE news*')]
-  for (const server of it.servers.slice(from, 2 * from + 1))
-    it.ask('CONFIG SET notify-keyspace-events KEA', server)
-  it.world.run(200)
-  it.failOver()
-  expectClosed(it, client)
-  expectHeard(other)
-})
-
 test('nothing is replayed to a user who has lost the right', () => {
   const it = start('receipt', ['user ann on >pw +@all &a'])
   const client = it.connect('AUTH ann pw', 'SUBSCRIBE a')

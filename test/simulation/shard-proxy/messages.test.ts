@@ -91,16 +91,23 @@ test.each(['SUBSCRIBE news', 'PSUBSCRIBE *'])(
   },
 )
 
-test.each([A, C])(
-  'a failover of the shard of %s closes a subscriber that may lack notifications',
-  { tags: 'release' },
-  key => {
-    const it = start('', ['notify-keyspace-events KA'])
-    const [notified, plain] = [it.connect('PSUBSCRIBE *'), it.connect('SUBSCRIBE news')]
-    fail(it, key)
-    expect([outcome(it, notified), plain.isClosed]).toEqual([['', 'missed-messages'], false])
-  },
-)
+test.each([A, C])('a failover of the shard of %s loses and repeats no notification', key => {
+  const it = start('', ['notify-keyspace-events E$'])
+  const { connect, proxy, scene, world } = it
+  const subscriber = connect('PSUBSCRIBE __keyevent@*')
+  const writer = connect(`SET {${key}}1 x`)
+  const primary = scene.owner(key)!
+  world.network.cut(primary.host, proxy.host)
+  for (const line of [`SET {${key}}2 x`, `EVAL redis.call('PUBLISH','__keyevent@0__:own','p') 1 ${key}`])
+    writer.send(line)
+  world.run(30)
+  primary.losePower()
+  writer.send(`SET {${key}}3 x`)
+  world.runUntil(() => writer.replies.length === 3 || writer.isClosed)
+  world.run(500)
+  const [words, ...closing] = outcome(it, subscriber)
+  expect([words.replaceAll(`{${key}}`, '').split(' ').sort(), closing]).toEqual([['1', '2', '3', 'p'], []])
+})
 
 test('a message that a failover undoes reaches the clients of other nodes only when it is repeated', () => {
   const it = start()

@@ -3,9 +3,10 @@
  * The proxy counts those that follow, so a message itself needs no addition, and the next connection goes on
  * from the mark and the count. Each change of the subscriptions begins with a mark.
  *
- * A mark is `scope:number:notifies`. If messages wait for a quorum, the scope is the sync set, whose later
+ * A mark is `scope:number:0`, and ends in 1 if its server has not kept keyspace notifications, as in 0.7.0.
+ * If messages wait for a quorum, the scope is the sync set, whose later
  * leaders all have them. Otherwise it is the history of the log, which ends with its primary, or with
- * the server to which that has handed over. A mirror gets no messages, so only `notifies` counts for it.
+ * the server to which that has handed over. A mirror gets only the notifications.
  */
 import { latin1Bytes } from '../../../../shared/bytes/text.ts'
 import {
@@ -15,11 +16,14 @@ import {
   type MessageKind,
 } from '../../../../shared/client/client.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
+import { mayBeNotified } from '../../../../shared/pubsub/notified.ts'
+import { isCounted } from '../../../../shared/pubsub/pubsub.ts'
+import type { Args } from '../../../../shared/resp/args.ts'
 import { type Listening, NOTES } from '../../../../shared/resp/proxy-messages.ts'
 import type { Server } from '../../server.ts'
 import type { ProxyLinks } from '../proxy-links.ts'
 import type { Follower } from './feeds.ts'
-import { mayGetNotifications, slotsOf } from './interest.ts'
+import { slotsOf } from './interest.ts'
 import { Replay, type Workshop } from './replay.ts'
 
 const { noscript } = flagBit
@@ -42,6 +46,8 @@ export class Feed implements MessageFeed, Follower {
   private askedUs: number
   /** Since when its client has had subscriptions in this shard. */
   private sinceUs = Number.POSITIVE_INFINITY
+  /** It has subscribed to something that a keyspace notification may match. */
+  private isListener = false
   private generation: number
   private readonly links: ProxyLinks
   private readonly server: Server
@@ -71,17 +77,13 @@ export class Feed implements MessageFeed, Follower {
     if (wish === null) return false
     const { client, links, server } = this
     const [scope, number, notifies] = wish.mark.split(':')
-    const lacksNotifications = (notifies === '1' || server.notifications.isOn) && mayGetNotifications(client)
-    if (client.link!.isMirror) {
-      links.feeds.subscribers.add(this)
-      if (lacksNotifications) this.break(NOT_NOTIFIED)
-      return true
-    }
+    const areUnkept = server.notifications.isOn && !links.notifications.areKept
+    const lacksNotifications = (notifies === '1' || areUnkept) && this.isListener
     const replay = new Replay(server.messageLog, client, wish.late, this.askedUs - CLOCK_LAG_US)
     this.generation = server.messageLog.generation
     this.replay = replay
     links.feeds.behind.add(this)
-    const waited = wish.late.find(({ words }) => words[0] !== 'SSUBSCRIBE')
+    const waited = wish.late.find(({ words }) => words[0] !== 'SSUBSCRIBE' && !client.link!.isMirror)
     const doubtedUs = server.clusterMessages?.doubtedUs[0] ?? Number.NEGATIVE_INFINITY
     if (waited !== undefined && doubtedUs >= this.askedUs - 1000 * waited.ageMs) this.break(CROSSED)
     if (wish.mark === '') {
@@ -107,6 +109,20 @@ export class Feed implements MessageFeed, Follower {
 
   start(): void {
     if (this.phase === 'restoring') this.phase = 'started'
+    if (this.isListener) this.listenToNotifications()
+  }
+
+  /** A command of a subscriber has run. */
+  ran({ name }: CommandEntry, args: Args): void {
+    if (this.isListener || (name !== 'subscribe' && name !== 'psubscribe')) return
+    for (let i = 1; i < args.argc; i++) this.isListener ||= mayBeNotified(args.text(i), name === 'psubscribe')
+    // While it is restored, its gap must not be hidden.
+    if (this.isListener && this.phase !== 'restoring') this.listenToNotifications()
+  }
+
+  private listenToNotifications(): void {
+    this.links.notifications.listeners.add(this)
+    this.links.notifications.review()
   }
 
   /** What follows may not be RESP. */
@@ -130,7 +146,7 @@ export class Feed implements MessageFeed, Follower {
     if (name === 'reset' && !client.has(clientState.subscribed)) return false
     links.feeds.subscribers.add(this)
     if (!client.has(clientState.subscribed)) this.sinceUs = server.parts.clock.monotonicUs()
-    if (!client.link!.isMirror) links.numberMessages()
+    links.numberMessages()
     server.reply.raw(this.noteOf(this.position()))
     server.confirmation.commit.showsAll(client)
     return true
@@ -144,10 +160,11 @@ export class Feed implements MessageFeed, Follower {
 
   admits(kind: MessageKind): boolean {
     if (kind === 'stray') this.break('a message was published at another node, and would come out of order')
-    if (this.phase === 'broken' || kind === 'kept' || kind === 'relayed') return false
+    if (this.phase === 'broken' || kind === 'kept' || kind === 'kept notification' || kind === 'relayed')
+      return false
     // Without a number it is not kept, and comes by the bus.
     if (kind === 'copy' && this.server.messageLog.last === 0) return false
-    if (kind !== 'numbered' && kind !== 'copy') this.tell(ASIDE)
+    if (!isCounted(kind)) this.tell(ASIDE)
     else if (this.replay !== null || this.phase === 'restoring') return false
     else this.checkScope()
     return true
@@ -212,14 +229,13 @@ export class Feed implements MessageFeed, Follower {
   }
 
   private position(): string {
-    const { messageLog, notifications } = this.server
-    if (this.client.link!.isMirror) return `mirror:1:${Number(notifications.isOn)}`
+    const { messageLog } = this.server
     const historyId = this.links.reign.historyId()
     if (historyId === this.historyId && this.replay === null) this.generation = messageLog.generation
     const number = this.replay?.cursor ?? messageLog.last
     // A full sync has passed over messages.
     if (number === 0 || this.generation !== messageLog.generation) return ''
-    return `${this.isConfirmed ? this.setId : historyId}:${number}:${Number(notifications.isOn)}`
+    return `${this.isConfirmed ? this.setId : historyId}:${number}:0`
   }
 
   private noteOf(mark: string): Uint8Array {

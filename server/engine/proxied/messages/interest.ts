@@ -3,7 +3,6 @@ import { matchGlob } from '../../../../shared/bytes/glob.ts'
 import { slotOfName } from '../../../../shared/bytes/key-slot.ts'
 import { latin1, latin1Bytes } from '../../../../shared/bytes/text.ts'
 import type { Client } from '../../../../shared/client/client.ts'
-import { mayBeNotified } from '../../../../shared/pubsub/notified.ts'
 import { MESSAGE, PMESSAGE, SMESSAGE } from '../../../../shared/pubsub/pubsub.ts'
 import type { Message } from '../../../log/message-log.ts'
 
@@ -49,11 +48,4 @@ export function keyOf({ channel, isSharded }: Message): string {
 export function slotsOf(client: Client): number[] {
   const slots = Array.from(client.shardChannels ?? [], name => slotOfName(name))
   return client.subscriptions() > 0 ? [0, ...slots] : slots
-}
-
-export function mayGetNotifications({ channels, patterns }: Client): boolean {
-  return (
-    [...(channels ?? [])].some(name => mayBeNotified(name, false)) ||
-    [...(patterns ?? [])].some(name => mayBeNotified(name, true))
-  )
 }

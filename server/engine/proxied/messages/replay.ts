@@ -117,6 +117,7 @@ export class Replay {
       for (const number of index.find(interests, shop)) {
         if (number <= this.cursor || number > until) continue
         const message = index.message(number)
+        if (client.link!.isMirror && !message.isNotification) continue
         this.cursor = number - 1
         if (client.outputBytes() > WINDOW || this.isAwaited(message, number)) return
         shop.steps -= 1 + interests.length + interest.patterns.length + (message.text.length >> 8)
