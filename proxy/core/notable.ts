@@ -6,7 +6,7 @@ import { type Args, keywordOf } from '../../shared/resp/args.ts'
  * - `opaque`: from here on replies can no longer be matched with requests
  */
 export type Kind =
-  'setting' | 'subscription' | 'transaction' | 'blocking' | 'scan' | 'script' | 'quit' | 'opaque'
+  'setting' | 'subscription' | 'transaction' | 'blocking' | 'scan' | 'script' | 'quit' | 'muting' | 'opaque'
 
 export interface Notable {
   /** Among the requests of its client, from 1. */
@@ -21,7 +21,7 @@ export interface Notable {
   after?: readonly string[]
 }
 
-const NAMES: Record<Kind, string> = {
+const NAMES: Record<Exclude<Kind, 'muting'>, string> = {
   setting: 'AUTH HELLO SELECT CLIENT RESET READONLY READWRITE HIMPORT',
   subscription: 'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
   transaction: 'MULTI EXEC DISCARD WATCH UNWATCH',
@@ -53,7 +53,7 @@ export function kindOf(args: Args): Kind | undefined {
   const name = args.keyword(0)
   if (name === 'BLESS' && (args.argc === 1 || !args.is(1, 'SCAN'))) return undefined
   if (name === 'HIMPORT' && (args.argc === 1 || args.is(1, 'SET'))) return undefined
-  if (name === 'CLIENT' && silencesReplies(args)) return 'opaque'
+  if (name === 'CLIENT' && silencesReplies(args)) return 'muting'
   if (name === 'SCRIPT' && args.argc === 3 && args.is(1, 'DEBUG') && !args.is(2, 'NO')) return 'opaque'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SLOTS')) return 'setting'
   if (name === 'PROXY' && args.argc === 3 && args.is(1, 'SCRIPT')) return undefined

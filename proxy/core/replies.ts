@@ -12,6 +12,7 @@ import { REDIRECT } from '../../shared/resp/proxy-shards.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'
+import { Muting } from './muting.ts'
 import { type Notable, readsFromNow } from './notable.ts'
 import { asksForNotices, setNotices } from './notices.ts'
 import type { Requests } from './requests.ts'
@@ -30,8 +31,9 @@ const NOT_PRIMARY = /^-(READONLY You|LOADING |MASTERDOWN |UNBLOCKED force|NOREPL
  * - `refusal`: a server without PROXY has not run the next request, and may have run later ones
  * - `interruption`: such a server has ended a wait, and only it knows where that began
  * - `gap`: messages may be missing
+ * - `muted`: replies that the client has turned off can no longer be told from the rest
  */
-type Stop = 'farewell' | 'refusal' | 'interruption' | 'gap' | 'quit'
+type Stop = 'farewell' | 'refusal' | 'interruption' | 'gap' | 'muted' | 'quit'
 
 export class Replies {
   readonly bytes: ByteQueue = new ByteQueue(true)
@@ -40,6 +42,7 @@ export class Replies {
   /** The replies after so many may be those of later writes. */
   notedTo: number = Number.POSITIVE_INFINITY
   readonly listener: Listener
+  readonly muting: Muting = new Muting()
   /** So many of the next replies answer the proxy's own requests; they go to `own`. */
   awaitedOwn = 0
   own: string[] = []
@@ -82,7 +85,7 @@ export class Replies {
     bytes.append(chunk, 0, n)
     while (this.scanned < bytes.length) {
       if (requests.answered + 1 >= requests.opaqueFrom && requests.sent >= requests.opaqueFrom)
-        return this.passAll()
+        return this.muting.count > 0 ? 'muted' : this.passAll()
       this.scanned = framer.scan(bytes.buf, bytes.start + this.scanned, bytes.end) - bytes.start
       if (!framer.isComplete) break
       const { answered } = requests
@@ -98,6 +101,7 @@ export class Replies {
     }
     if (this.head !== null || (this.scanned - this.valueAt > room && this.mayTear)) {
       this.head ??= this.text(HEAD_BYTES)
+      if (this.isMuted) return this.remove()
       this.isTorn = true
       this.ready = this.valueAt = this.scanned
     }
@@ -111,6 +115,13 @@ export class Replies {
   /** Whether all that may leave has left, and it has ended with a whole value. */
   get isBetweenValues(): boolean {
     return this.ready === 0 && !this.isTorn && this.requests.count < this.requests.opaqueFrom
+  }
+
+  /** Whether the current value, whose `head` is known, is a reply that will be dropped. */
+  private get isMuted(): boolean {
+    return (
+      this.muting.count > 0 && this.head![0] !== '>' && !(this.state.subscribed > 0 && !this.state.isResp3)
+    )
   }
 
   /** A relay would take the beginning of a message for that of a reply. */
@@ -162,6 +173,7 @@ export class Replies {
     // Such as the error for a request that is too long, before its end.
     if (requests.answered === requests.sent) return this.loseTrack()
     const { next } = requests
+    const hasSucceeded = type !== ERROR && requests.multi === 0
     if (type === ERROR && requests.multi > 0) {
       this.refusedInMulti++
       this.isDoomed ||= next?.name !== 'MULTI' && next?.name !== 'WATCH'
@@ -178,6 +190,7 @@ export class Replies {
         this.replace(setNotices(state, next.words))
       else if (type !== ERROR) state.apply(next)
     }
+    if ((next !== undefined || this.muting.count > 0) && this.muting.drops(next, hasSucceeded)) this.remove()
     requests.answer(next)
     if (next?.kind !== 'quit' || type === ERROR) return null
     this.ready = this.scanned
@@ -227,7 +240,7 @@ export class Replies {
   /** The current value is the server's error for a request that the proxy answers itself. */
   private replace(reply: string): void {
     this.remove()
-    this.insert(latin1Bytes(reply))
+    if (this.muting.count === 0) this.insert(latin1Bytes(reply))
   }
 
   private loseTrack(): null {
@@ -287,6 +300,7 @@ export class Replies {
     this.bytes.end = this.bytes.start + this.ready
     this.valueAt = this.scanned = this.ready
     this.confirmed = this.awaitedOwn = 0
+    if (!this.isTorn) this.head = null
     this.own = []
     this.isAckWanted = false
     this.framer = new ReplyFramer()

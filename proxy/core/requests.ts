@@ -11,6 +11,7 @@ import { digestOf } from '../../shared/resp/proxy-resends.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
 import { BAD, REQUEST, RequestParser } from '../../shared/resp/request-parser.ts'
 import type { ClientState } from './client-state.ts'
+import { keepRepliesOn } from './muting.ts'
 import { type Kind, kindOf, type Notable } from './notable.ts'
 
 /**
@@ -43,6 +44,10 @@ export class Requests {
   multi = 0
   /** The number of the last WAIT or WAITAOF. */
   lastWait = 0
+  /** It has turned replies off at some time, so it may leave without waiting for them. */
+  hasMuted = false
+  /** The last one follows a MULTI. */
+  private isQueueing = false
   /** The number of the first one after the handshake. */
   private firstOwn = 0
   readonly bytes: ByteQueue = new ByteQueue(true)
@@ -155,9 +160,16 @@ export class Requests {
     if (this.count - this.answered === this.ends.length) this.grow()
     this.ends[++this.count & (this.ends.length - 1)] = end
     const kind = kindOf(args)
-    if (this.firstOwn === 0 && kind !== 'setting' && !HANDSHAKE.test(args.keyword(0)))
+    if (this.firstOwn === 0 && kind !== 'setting' && kind !== 'muting' && !HANDSHAKE.test(args.keyword(0)))
       this.firstOwn = this.count
-    if (kind !== undefined && this.opaqueFrom > 0) this.note(kind, args)
+    if (kind !== undefined && this.opaqueFrom > 0) this.note(kind === 'muting' ? this.mute(end) : kind, args)
+  }
+
+  /** The request that ends there turns replies off. In a transaction only the server can do that. */
+  private mute(end: number): Kind {
+    const at = this.bytes.start - this.keptAt
+    this.hasMuted = true
+    return !this.isQueueing && keepRepliesOn(this.bytes, at + this.sentAt, at + end) ? 'setting' : 'opaque'
   }
 
   /** The replies can no longer be told apart. */
@@ -181,6 +193,7 @@ export class Requests {
       this.isRaw = REPLICATES.test(args.keyword(0))
       return
     }
+    if (kind === 'transaction' && !args.keyword(0).endsWith('WATCH')) this.isQueueing = args.is(0, 'MULTI')
     if (args.is(0, 'WAIT') || args.is(0, 'WAITAOF')) this.lastWait = this.count
     const words: string[] = []
     if (kind !== 'transaction') for (let i = 0; i < args.argc; i++) words.push(args.text(i))

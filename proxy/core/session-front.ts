@@ -236,7 +236,7 @@ export abstract class SessionFront implements ConnectionEvents {
   /** For a client that leaves. One that closed its side at once, or reads slowly, has not waited in vain. */
   private get hasGivenUp(): boolean {
     const isWaiting = this.awaitsReply && this.relay === null && this.client.pending() === 0
-    return isWaiting && this.ending !== 'client' && this.patience.isExhausted
+    return isWaiting && !this.requests.hasMuted && this.ending !== 'client' && this.patience.isExhausted
   }
 
   /** Its client has timed out, so what has not run is cancelled. */

@@ -15,6 +15,11 @@ function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
 }
 
 export const rules: Rule[] = [
+  rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
+    REMEDY,
+    '?? true',
+    '?? false',
+  ]),
   rule('without that word it is refused once', 'is cut off, an equal write is refused once', /the reply/, [
     FLIGHT,
     '!isRisky(this.requestsOf(entry, args))',

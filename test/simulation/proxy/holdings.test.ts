@@ -303,7 +303,7 @@ test('what cannot be moved closes the connection, but not when it is over', () =
   const spared = [it.connect('CLIENT PAUSE 1 WRITE'), it.connect('CLIENT PAUSE 9000 WRITE', 'CLIENT UNPAUSE')]
   const lines = covering('closes', [
     ...['MONITOR', 'SYNC', 'PSYNC ? -1', 'REPLCONF capa eof', 'PROXY x', 'SCRIPT DEBUG YES'],
-    ...['CLIENT REPLY OFF', 'CLIENT PAUSE 9000 WRITE'],
+    'CLIENT PAUSE 9000 WRITE',
   ])
   const clients = lines.map(() => Object.assign(it.connect(), { keepsBytes: true }))
   for (const [at, client] of clients.entries()) client.send(lines[at])

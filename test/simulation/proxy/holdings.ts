@@ -8,7 +8,7 @@ export const HOLDINGS = {
   /** Carried over: the proxy sets it again. */
   setting: names(`
     AUTH HELLO SELECT RESET READONLY READWRITE CLIENT|CAPA CLIENT|IMPORT-SOURCE CLIENT|NO-EVICT
-    CLIENT|NO-TOUCH CLIENT|QUORUM CLIENT|SETINFO CLIENT|SETNAME
+    CLIENT|NO-TOUCH CLIENT|QUORUM CLIENT|REPLY CLIENT|SETINFO CLIENT|SETNAME
     HIMPORT|PREPARE HIMPORT|DISCARD HIMPORT|DISCARDALL`),
   /** Carried over; but EXEC after WATCH aborts. */
   transaction: names('MULTI EXEC DISCARD WATCH UNWATCH'),
@@ -33,7 +33,7 @@ export const HOLDINGS = {
   /** A cursor that the next server answers with an error. */
   refused: names('FT.AGGREGATE FT.CURSOR|READ FT.CURSOR|DEL FT.HYBRID MEMORY|SCAN'),
   /** The connection closes. */
-  closes: names('MONITOR SYNC PSYNC REPLCONF PROXY CLIENT|REPLY CLIENT|PAUSE SCRIPT|DEBUG'),
+  closes: names('MONITOR SYNC PSYNC REPLCONF PROXY CLIENT|PAUSE SCRIPT|DEBUG'),
   /** Nothing is held: it shows or administers the server that answers. */
   server: names(`
     ACL|CAT ACL|DELUSER ACL|DRYRUN ACL|GENPASS ACL|GETUSER ACL|LIST ACL|LOAD ACL|LOG ACL|SAVE ACL|SETUSER

@@ -124,6 +124,13 @@ test('after a change of its keys, a request gets its reply only if that is still
   expect(runs(it)).toBe(2)
 })
 
+test('an addition is refused if the backlog no longer tells whether it has been undone', () => {
+  const it = start()
+  abandon(it, ['RPUSH list a'])
+  for (const line of ['DEL list', "EVAL redis.call('SET','large',string.rep('x',3e6)) 0"]) it.ask(line)
+  expect(resend(it, ['RPUSH list a']), 'the reply').toEqual([NOT_AGAIN])
+})
+
 test('the beginning of a pipeline is not answered as if the rest had not run', () => {
   const it = start()
   abandon(it, ['SETNX lock me', 'DEL lock'])

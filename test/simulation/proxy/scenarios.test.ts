@@ -129,7 +129,6 @@ test.each([
   ['a secret with a write', 'receipt', ['MULTI', 'ACL GENPASS', 'INCR n'], ['EXEC'], 'unknown-outcome'],
   ['an asynchronous write', 'no', [], ['GET n', 'INCR n'], 'unknown-outcome'],
   ['an asynchronous transaction', 'no', ['MULTI', 'INCR n'], ['EXEC'], 'unknown-outcome'],
-  ['replies that are off', 'receipt', [], ['CLIENT REPLY OFF', 'INCR n'], 'state'],
 ] as const)('it closes instead of guessing: %s', { tags: 'release' }, (_, mode, before, inFlight, reason) => {
   const it = start(mode)
   const [client, reader] = [it.connect(...before), it.connect()]
@@ -171,6 +170,18 @@ test('without quorum writes, only a connection whose answered write is lost clos
   last.boot()
   it.world.run(3000)
   expect(kept.ask('GET n')).toBe('$1\r\n2')
+})
+
+test('requests whose replies are off run once through a failover, and get none', () => {
+  const it = start()
+  const [batch, skipping] = [it.connect('SETRANGE large 400000 x'), it.connect()]
+  it.unheard(batch, 'CLIENT REPLY OFF', 'INCR n', 'MULTI', 'INCR n', 'EXEC', 'NOSUCH')
+  skipping.write('client reply skip\r\nINCR m\r\nINCR m\r\nCLIENT REPLY SKIP\r\n')
+  it.failOver()
+  batch.sendAtOnce(['GET large', 'INCR n', 'CLIENT REPLY ON', 'GET n'])
+  skipping.sendAtOnce(['INCR m', 'INCR m'])
+  it.world.run(200)
+  expect([batch.replies, skipping.replies, it.reasons()]).toEqual([['+OK', '$1\r\n3'], [':2', ':4'], []])
 })
 
 test('a planned failover closes nothing, also without quorum writes', () => {

@@ -75,7 +75,9 @@ export function remedyFor(
   if (writes.every(isIdempotent)) return 'run'
   if (!writes.every(({ entry }) => ADDS.has(entry.name) || TAKES.has(entry.name))) return 'refuse'
   const added = new Set(writes.filter(({ entry }) => ADDS.has(entry.name)).flatMap(keysOf))
-  return added.size > 0 && later?.some(each => undoes(each) && concerns(each, added)) ? 'refuse' : 'answer'
+  return added.size > 0 && (later?.some(each => undoes(each) && concerns(each, added)) ?? true)
+    ? 'refuse'
+    : 'answer'
 }
 
 function isIdempotent({ entry: { name }, args }: Queued): boolean {
