@@ -1,18 +1,26 @@
 /** What stands behind a proxy: a primary with its sentinels, or the shards of a cluster. */
-import type { Accepted } from '../../shared/ports/network.ts'
+import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
+import type { Gate } from './gate.ts'
 import type { ClientOrigin } from './hub.ts'
-import type { Notices } from './notices.ts'
+import type { Notices, Notified } from './notices.ts'
 import type { Common } from './shard.ts'
 
 /** The connection of one client. */
-export interface Guest {
+export interface Guest extends ConnectionEvents, Notified {
   readonly flow: Holder
   readonly notices: Notices
   readonly bufferedBytes: number
+  /** Set while the proxy stops. */
+  gate: Gate | null
+  /** It awaits no reply, and is neither within a request nor after MULTI or WATCH. */
+  readonly isAtRest: boolean
+  /** Its replies cannot be matched with its requests. */
+  readonly isOpaque: boolean
+  readonly isClosed: boolean
   refused(error: string): void
-  /** Takes no more requests, and closes when those in flight are answered. */
+  /** Takes no more requests, and closes when those in flight are answered. Its gate ends the socket. */
   drain(): void
   /** The proxy is over its budget. */
   evict(): void
@@ -31,7 +39,7 @@ export interface Backend {
   readonly connected: number
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
-  accept(client: Accepted, origin: ClientOrigin): void
+  accept(client: Accepted, origin: ClientOrigin): Guest
   /** Tells the deployment at once if the proxy's state has changed. */
   reportChange(): void
   /** Ten times a second; every tenth `isReview`. */
@@ -40,7 +48,6 @@ export interface Backend {
 
 /** What a backend needs of its proxy. */
 export interface Host extends Common {
-  readonly isDraining: boolean
   report(): ProxyReport
   details(): ProxyDetails
 }

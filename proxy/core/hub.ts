@@ -63,10 +63,12 @@ export function endClient(
   client: Transport,
   { addr }: ClientOrigin,
   { error, reason, trouble }: Ending,
+  gate: { drained(): void } | null,
 ): void {
   if (error !== undefined)
     client.send(latin1Bytes(`-${error.replace(/[\r\n]/g, ' ')}\r\n`), 0, error.length + 3)
-  client.end()
+  if (gate !== null && reason === 'drain') gate.drained()
+  else client.end()
   proxy.stats.closed[reason]++
   proxy.ports.log.verbose(`Closed ${addr}: ${reason}`)
   if (!/^(client|server|drain)$/.test(reason)) proxy.warn(`Closing connections (${reason}) after: ${trouble}`)

@@ -8,6 +8,7 @@
  *   by which the client has come, and node-redis would keep a wrong one for ever.
  */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { Clock } from '../../shared/ports/clock.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { keywordOf } from '../../shared/resp/args.ts'
 import type { ClientState } from './client-state.ts'
@@ -21,8 +22,8 @@ const LATE_MS = 200
 const REPEAT_MS = 2000
 /** The time that MOVING names. Clients connect again after half of it. */
 const MOVING_MS = 2000
-/** The end of `drain-timeout` is for the replies to clients that have stayed. */
-const LAST_MS = 1000
+/** With a shorter `drain-timeout`, clients would be closed while they move. */
+export const MOVING_NEEDS_MS = 3000
 const ENDPOINT_TYPES = /^(NONE|(IN|EX)TERNAL-(IP|FQDN))$/
 /**
  * These take a MOVING without an address whichever type they have asked for; node-redis would crash. They
@@ -30,6 +31,29 @@ const ENDPOINT_TYPES = /^(NONE|(IN|EX)TERNAL-(IP|FQDN))$/
  * from redis-py that the connection has been closed.
  */
 const POOLING_LIBRARIES = /^(redis-py|go-redis|jedis)\b/
+/** It takes such a MOVING too, but would lose a WATCH without a word. */
+const ADDRESSLESS_LIBRARY = /^Lettuce\b/
+/** It takes one too, selects its database again, and aborts a transaction whose WATCH it has lost. */
+const CAREFUL_LIBRARY = /^ioredis\b/
+
+/**
+ * The numbers of the notices. StackExchange.Redis drops one unless its number is above all that it has had
+ * from that URL, on any connection and from any proxy; and a pool ignores a MOVING with a number that it has
+ * just had. So they follow the clock.
+ */
+export class Numbering {
+  private readonly clock: Clock
+  private last = 0
+
+  constructor(clock: Clock) {
+    this.clock = clock
+  }
+
+  next(): number {
+    this.last = Math.max(this.last + 1, Math.floor(this.clock.wallUs()))
+    return this.last
+  }
+}
 
 /** The connection of a client, as its notices see it. */
 export interface Notified {
@@ -41,7 +65,6 @@ export interface Notified {
   readonly mayPush: boolean
   /** It has subscriptions, or tracks keys. */
   readonly listens: boolean
-  drain(): void
 }
 
 export function asksForNotices(words: readonly string[]): boolean {
@@ -67,14 +90,15 @@ export function setNotices(state: ClientState, words: readonly string[]): string
 export class Notices {
   private readonly guest: Notified
   private readonly client: Transport
+  /** That of the last FAILING_OVER, which its FAILED_OVER repeats. */
   private sequence = 0
   /** The first tick at which it has waited since it was last sent anything; -1 for none. */
   private waitingAt = -1
   /** When FAILING_OVER was last sent; -1 once FAILED_OVER has followed. */
   private relaxedAt = -1
-  /** While the proxy stops: when the connection is drained if it has not got MOVING, and if it has. */
-  private drainAt: readonly [untold: number, told: number] | null = null
-  private isTold = false
+  /** It has been sent MOVING. */
+  isTold = false
+  /** The number for that; 0 unless the proxy stops. */
   private moveId = 0
 
   constructor(guest: Notified, client: Transport) {
@@ -83,8 +107,8 @@ export class Notices {
   }
 
   /** Ten times a second. After `holdMs` the client's own timeout applies again. */
-  tick(now: number, holdMs: number): void {
-    const { guest, drainAt } = this
+  tick(now: number, holdMs: number, numbering: Numbering): void {
+    const { guest } = this
     const isWaiting = this.areWanted && guest.awaitsReply
     if (!isWaiting) this.waitingAt = -1
     else if (this.waitingAt < 0) this.waitingAt = now
@@ -92,14 +116,12 @@ export class Notices {
     if (lateMs < LATE_MS || lateMs > holdMs + REPEAT_MS) this.restore()
     else if ((this.relaxedAt < 0 || now - this.relaxedAt >= REPEAT_MS) && guest.mayPush) {
       const leftS = Math.ceil((holdMs + REPEAT_MS - lateMs) / 1000)
-      this.send(`${this.failedOver()}>4\r\n+FAILING_OVER\r\n:${++this.sequence}\r\n:${leftS}\r\n$2\r\n[]\r\n`)
+      const end = this.failedOver()
+      this.sequence = numbering.next()
+      this.send(`${end}>4\r\n+FAILING_OVER\r\n:${this.sequence}\r\n:${leftS}\r\n$2\r\n[]\r\n`)
       this.relaxedAt = now
     }
-    if (drainAt === null) return
     this.offerMove()
-    if (now < drainAt[this.isTold ? 1 : 0]) return
-    this.drainAt = null
-    guest.drain()
   }
 
   /** Before the client is sent any other bytes, and before it is closed. */
@@ -107,25 +129,19 @@ export class Notices {
     this.waitingAt = -1
     this.restore()
     // It has begun something that its library would drop without a word, so it must see an error now.
-    if (this.isTold && !this.isPooled && !this.isReplaceable) this.client.destroy()
+    if (this.isTold && !this.isReplaceable && !this.looksAfterItself) this.client.destroy()
   }
 
-  /**
-   * The proxy stops within `drainMs`. Returns false if the client must be drained at once.
-   * @param moveId differs between proxies, because a pool ignores a MOVING with a number that it has just had
-   */
-  postponeDrain(now: number, drainMs: number, moveId: number): boolean {
-    if (!this.isReplaceable || drainMs < MOVING_MS + LAST_MS) return false
+  /** The proxy stops. */
+  move(moveId: number): void {
     this.moveId = moveId
-    this.drainAt = [now + MOVING_MS, now + drainMs - LAST_MS]
     this.offerMove()
-    return true
   }
 
   /** Sends MOVING if it is due. Also called when requests have arrived, so that it precedes their replies. */
   offerMove(): void {
     const { guest } = this
-    if (this.drainAt === null || this.isTold || !guest.mayPush || !this.isReplaceable) return
+    if (this.moveId === 0 || this.isTold || !guest.mayPush || !this.isReplaceable) return
     if (this.isPooled && !guest.awaitsReply) return
     this.isTold = true
     this.send(`>4\r\n+MOVING\r\n:${this.moveId}\r\n:${MOVING_MS / 1000}\r\n_\r\n`)
@@ -140,6 +156,10 @@ export class Notices {
     return POOLING_LIBRARIES.test(this.guest.state.library)
   }
 
+  private get looksAfterItself(): boolean {
+    return this.isPooled || CAREFUL_LIBRARY.test(this.guest.state.library)
+  }
+
   /**
    * Whether the library can exchange the connection without harm. A subscriber must see it close, to know
    * that it may miss messages. node-redis only repeats its handshake, and may do so between WATCH and EXEC.
@@ -147,7 +167,8 @@ export class Notices {
   private get isReplaceable(): boolean {
     if (!this.areWanted || this.guest.listens) return false
     const { isAsItBegan, needsAddress } = this.guest.state.notices!
-    return this.isPooled || (isAsItBegan && !needsAddress)
+    const takesNoAddress = !needsAddress || ADDRESSLESS_LIBRARY.test(this.guest.state.library)
+    return this.looksAfterItself || (isAsItBegan && takesNoAddress)
   }
 
   private restore(): void {
@@ -156,7 +177,7 @@ export class Notices {
   }
 
   private failedOver(): string {
-    return this.relaxedAt < 0 ? '' : `>3\r\n+FAILED_OVER\r\n:${++this.sequence}\r\n$2\r\n[]\r\n`
+    return this.relaxedAt < 0 ? '' : `>3\r\n+FAILED_OVER\r\n:${this.sequence}\r\n$2\r\n[]\r\n`
   }
 
   private send(pushes: string): void {

@@ -8,8 +8,11 @@ import { certificateFindings } from '../../shared/health/certificates.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import { hasShards } from '../config/directives.ts'
-import type { Backend, Host } from './backend.ts'
+import type { Backend, Guest, Host } from './backend.ts'
 import { Budget } from './budget.ts'
+import { DRAIN_TICK_MS, Drain, type Listening } from './drain.ts'
+import { HeadStart } from './head-start.ts'
+import { MOVING_NEEDS_MS, Numbering } from './notices.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Room } from './room.ts'
 import { Cluster } from './shards/cluster.ts'
@@ -27,14 +30,16 @@ export class ProxyNode implements Host {
   readonly budget: Budget
   readonly usesTls: boolean
   readonly encrypts: boolean
-  isDraining = false
+  private headStart: HeadStart | null = null
+  private draining: Drain | null = null
   private readonly store: ConfigStore
   private readonly runId: string
   private toFlush: { flush(): void }[] = []
   private isInTurn = false
   private readonly warned = new Set<string>()
-  /** Accepted connections that are not closed yet, with or without a session. */
-  private open = 0
+  /** Accepted connections that are not closed yet. They may outlast their guests. */
+  private readonly open = new Map<Accepted, Guest>()
+  private readonly numbering: Numbering
   private ticks = 0
 
   constructor(store: ConfigStore, ports: ProxyPorts) {
@@ -43,15 +48,22 @@ export class ProxyNode implements Host {
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.usesTls = store.bool('tls-replication')
     this.encrypts = encryptsLinks(store, 'tls-replication')
+    this.numbering = new Numbering(ports.clock)
     this.runId = ports.random.hex(16)
     this.backend = hasShards(store) ? new Cluster(store, this) : new SingleShard(store, this)
     this.room = new Room(store, this.backend)
   }
 
-  start(): void {
+  /** @param isInherited see `Listening` */
+  start(isInherited: boolean): void {
+    if (isInherited) this.headStart = new HeadStart()
     this.ports.timers.every(TICK_MS, () => this.tick())
     this.ports.timers.every(WARN_AGAIN_MS, () => this.warned.clear())
     this.tick()
+  }
+
+  get isDraining(): boolean {
+    return this.draining !== null
   }
 
   /** See `Backend`. */
@@ -89,27 +101,36 @@ export class ProxyNode implements Host {
     const keepaliveS = this.store.number('tcp-keepalive')
     if (unixPath === null && keepaliveS > 0) client.keepAlive(keepaliveS * 1000)
     this.stats.connections++
-    this.open++
-    client.onClose(() => this.open--)
-    this.backend.accept(client, {
+    const guest = this.backend.accept(client, {
       addr: unixPath === null ? client.addr : `${unixPath}:0`,
       names: { CN: client.certificateNames('CN'), URI: client.certificateNames('URI') },
       isRemote: unixPath === null && !isLoopback(client.remoteHost ?? ''),
       lacksCertificate: this.usesTls && !isCertified,
     })
+    if (this.headStart?.isOver === false) client.open(this.headStart.before(guest))
+    this.open.set(client, guest)
+    client.onClose(() => this.open.delete(client))
+    this.draining?.add(guest, client)
   }
 
   /** The process ends when all connections have closed, or after `drain-timeout`. */
-  drain(): void {
-    const { backend } = this
-    this.isDraining = true
-    backend.reportChange()
-    this.ports.log.notice(`Draining ${backend.sessions.size} connections`)
+  drain(listening: Listening): void {
+    const { backend, open, ports } = this
     const drainMs = this.store.number('drain-timeout')
-    this.ports.timers.after(drainMs, () => this.ports.exit(0))
-    const wallMs = Math.floor(this.ports.clock.wallUs() / 1000)
-    for (const session of backend.sessions)
-      if (!session.notices.postponeDrain(this.now(), drainMs, wallMs)) session.drain()
+    const draining = new Drain(listening, drainMs, () => this.now())
+    const moveId = this.numbering.next()
+    this.draining = draining
+    backend.reportChange()
+    ports.log.notice(`Draining ${backend.sessions.size} connections`)
+    for (const [client, guest] of open) {
+      draining.add(guest, client)
+      if (drainMs >= MOVING_NEEDS_MS && !guest.isClosed) guest.notices.move(moveId)
+    }
+    ports.timers.after(drainMs, () => ports.exit(0))
+    ports.timers.every(DRAIN_TICK_MS, () => {
+      draining.tick()
+      if (draining.isOver) ports.exit(0)
+    })
   }
 
   /** Writes that follow each other wake a sleeping peer once; between reads, each would. */
@@ -139,12 +160,12 @@ export class ProxyNode implements Host {
     budget.intake.tick(budget.isTight)
     const [now, holdMs] = [this.now(), this.store.number('hold-timeout')]
     backend.tick(now, holdMs, isReview)
-    for (const { notices } of backend.sessions) notices.tick(now, holdMs)
+    this.headStart?.tick(now, backend.isKnown)
+    for (const { notices } of backend.sessions) notices.tick(now, holdMs, this.numbering)
     if (isReview) {
       freeSpares()
       for (const session of budget.excess(backend.sessions)) session.evict()
     }
-    if (this.isDraining && this.open === 0) this.ports.exit(0)
   }
 
   warn(text: string): void {

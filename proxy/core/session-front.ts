@@ -8,6 +8,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { ClientState } from './client-state.ts'
 import { Flow, type Peer, WINDOW } from './flow.ts'
+import type { Gate } from './gate.ts'
 import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
 import { timeoutMsOf } from './notable.ts'
 import { Notices } from './notices.ts'
@@ -36,6 +37,7 @@ export abstract class SessionFront implements ConnectionEvents {
   readonly suspects: Suspects
   readonly flow: Flow
   readonly notices: Notices
+  gate: Gate | null = null
   protected readonly hub: Hub<SessionFront>
   protected readonly client: Peer
   /** In front of a cluster, this is the same object as `client`: the leg. */
@@ -121,6 +123,20 @@ export abstract class SessionFront implements ConnectionEvents {
     return this.state.listens
   }
 
+  /** See `Guest` for these three. */
+  get isAtRest(): boolean {
+    const { isSentWhole, multi, unsentBytes } = this.requests
+    return !this.awaitsReply && isSentWhole && unsentBytes === 0 && multi === 0 && !this.state.isWatching
+  }
+
+  get isOpaque(): boolean {
+    return this.requests.count >= this.requests.opaqueFrom
+  }
+
+  get isClosed(): boolean {
+    return this.phase === 'closed'
+  }
+
   get isInMulti(): boolean {
     return this.requests.multi > 0 && this.phase !== 'closed'
   }
@@ -143,7 +159,7 @@ export abstract class SessionFront implements ConnectionEvents {
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {
-    if (this.ending !== null) return
+    if (this.ending !== null || this.gate?.takes(chunk, n)) return
     const { count } = this.requests
     this.requests.add(chunk, n)
     this.hub.stats.requests += this.requests.count - count
@@ -170,7 +186,7 @@ export abstract class SessionFront implements ConnectionEvents {
     const { flow, outcomes, requests } = this
     const upstream = this.phase === 'live' ? this.upstream : null
     this.isFlushDue = false
-    if (this.phase === 'closed') return
+    if (this.phase === 'closed' || this.gate?.closes()) return
     if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
     if (outcomes.waitsInVain) return this.close('unknown-outcome')
     this.restoration.noteBlocking()
@@ -253,7 +269,7 @@ export abstract class SessionFront implements ConnectionEvents {
     if (this.mayHaveEntry) hub.departed.add(this.secret)
     this.enter('closed')
     const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
-    if (this.relay === null) endClient(hub, client, this.origin, ending)
+    if (this.relay === null) endClient(hub, client, this.origin, ending, this.gate)
     else this.relay.left(ending)
   }
 }

@@ -15,7 +15,6 @@ export class SingleShard implements Backend {
   readonly waiting: ReadonlySet<Session>
   /** The primary has been out of reach for `hold-timeout`. */
   isCutOff = false
-  private readonly host: Host
   private readonly sites: Sites
   private readonly firstLogin: FirstLogin
   /** Those of its own site. */
@@ -23,7 +22,6 @@ export class SingleShard implements Backend {
 
   constructor(store: ConfigStore, host: Host) {
     const shard = new Shard(host)
-    this.host = host
     this.shard = shard
     this.sessions = shard.sessions
     this.waiting = shard.waiting
@@ -68,12 +66,12 @@ export class SingleShard implements Backend {
     return this.shard.trunks.areUnknown
   }
 
-  accept(client: Accepted, origin: ClientOrigin): void {
+  accept(client: Accepted, origin: ClientOrigin): Session {
     const session = new Session(this.shard, client, origin)
     this.shard.sessions.add(session)
     client.open(session)
-    if (this.host.isDraining) session.drain()
-    else this.shard.begin(session)
+    this.shard.begin(session)
+    return session
   }
 
   reportChange(): void {

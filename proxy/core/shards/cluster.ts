@@ -108,13 +108,13 @@ export class Cluster implements Backend, Shards {
     return choice[this.turn++ % choice.length]!
   }
 
-  accept(client: Accepted, origin: ClientOrigin): void {
+  accept(client: Accepted, origin: ClientOrigin): Dispatcher {
     const dispatcher = new Dispatcher(this, client, origin, ++this.lastId, () => {
       this.sessions.delete(dispatcher)
     })
     this.sessions.add(dispatcher)
     client.open(dispatcher)
-    if (this.host.isDraining) dispatcher.drain()
+    return dispatcher
   }
 
   reportChange(): void {

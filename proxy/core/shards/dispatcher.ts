@@ -7,6 +7,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
+import type { Gate } from '../gate.ts'
 import { type ClientOrigin, type Ending, endClient } from '../hub.ts'
 import { Notices } from '../notices.ts'
 import { INVALIDATE_ALL } from '../session.ts'
@@ -38,14 +39,16 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   readonly output: Output
   readonly flow: Backpressure
   readonly notices: Notices
+  readonly isOpaque = false
   caching: Args | null = null
+  gate: Gate | null = null
+  isClosed = false
   private readonly router: Router
   private readonly client: Accepted
   private readonly origin: ClientOrigin
   private readonly onClose: () => void
   /** Why the connection is ending. Once this is set, no further input is accepted. */
   private ending: CloseReason | null = null
-  private isClosed = false
   private isFlushDue = false
   /** The number of redirects since a new request was last taken. */
   private redirects = 0
@@ -98,6 +101,11 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     return this.state.listens || this.router.subscriptions.leg !== null
   }
 
+  get isAtRest(): boolean {
+    const { transaction } = this.router
+    return !this.isBusy && this.input.bytes === 0 && !transaction.isOpen && !transaction.isWatching
+  }
+
   get queuedBytes(): number {
     return this.router.transaction.bytes
   }
@@ -120,7 +128,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {
-    if (this.ending !== null) return
+    if (this.ending !== null || this.gate?.takes(chunk, n)) return
     const { stats } = this.shards.host
     const { requests } = stats
     this.idleS = 0
@@ -167,7 +175,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.isFlushDue = false
     if (!this.isClosed && !flow.isThrottled) output.taskReplies.passOn()
     if (!this.isClosed) this.pump()
-    if (this.isClosed) return
+    if (this.isClosed || this.gate?.closes()) return
     const wasThrottled = flow.isThrottled
     if (output.bytes.length > 0) this.notices.sending()
     output.sendTo(this.client)
@@ -431,6 +439,6 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.flow.end()
     this.shards.gatherLimiter.end(this)
     this.onClose()
-    endClient(this.shards.host, this.client, this.origin, ending)
+    endClient(this.shards.host, this.client, this.origin, ending, this.gate)
   }
 }

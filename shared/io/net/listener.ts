@@ -55,10 +55,16 @@ async function listenUnix(
   return server
 }
 
+/** Listens on a socket that another process has bound. */
+export function adopt(fd: number, backlog: number, accept: Accept): Promise<Server> {
+  return opened(acceptor(accept), { fd, backlog } as ListenOptions)
+}
+
 function opened(server: Server, options: ListenOptions): Promise<Server> {
   const { promise, resolve, reject } = Promise.withResolvers<Server>()
   server.once('error', reject)
-  server.listen(options, () => {
+  // With a descriptor, Node takes the backlog only as an argument.
+  server.listen(options, options.backlog, () => {
     server.off('error', reject)
     server.on('error', () => {})
     resolve(server)

@@ -6,15 +6,15 @@
  * succeeded. Departs from Redis, which closes and reopens them all: CONFIG SET bind refuses host names except
  * localhost and those that were resolved at start, because a lookup would block.
  */
-import { type AddressInfo, isIP, type Server, type Socket } from 'node:net'
+import { type AddressInfo, isIP, type Server, type Socket, SocketAddress } from 'node:net'
 import type { Objection, Prepared } from '../../config/change.ts'
 import type { ConfigStore } from '../../config/store.ts'
 import type { Log } from '../../ports/log.ts'
 import { systemReason } from '../disk/config-files.ts'
 import type { Handshakes } from '../tls/handshakes.ts'
-import { type BindAddress, mayMiss, readBindAddress } from './bind-address.ts'
+import { type BindAddress, formatAddress, mayMiss, readBindAddress } from './bind-address.ts'
 import { Connection } from './connection.ts'
-import { listen, listenNow } from './listener.ts'
+import { adopt, listen, listenNow } from './listener.ts'
 
 interface Parts {
   readonly store: ConfigStore
@@ -26,6 +26,8 @@ interface Parts {
   divert?(socket: Socket, unixPath: string | null, secure: boolean): boolean
   /** A further port, for the nodes of a cluster. */
   readonly bus?: { readonly port: number; accept(connection: Connection): void } | null
+  /** The descriptors of sockets that a supervisor holds. Each must be one that the directives ask for. */
+  readonly inherited?: readonly number[]
   /** Called for each new TCP socket. */
   onListening?(server: Server, port: number): void
 }
@@ -69,6 +71,10 @@ export class ListeningSockets {
   async open(): Promise<string | null> {
     const { store, log } = this.parts
     const backlog = store.number('tcp-backlog')
+    for (const fd of this.parts.inherited ?? []) {
+      const problem = await this.inherit(fd, backlog)
+      if (problem !== null) return problem
+    }
     const kept = [...this.tcp]
     this.closed = false
     for (const { address, ip, port, name } of this.wanted()) {
@@ -98,6 +104,25 @@ export class ListeningSockets {
       }
     }
     return this.tcp.length === 0 && this.unix === null ? 'Configured to not listen anywhere, exiting.' : null
+  }
+
+  private async inherit(fd: number, backlog: number): Promise<string | null> {
+    let port = 0
+    const server = await adopt(fd, backlog, socket => this.accept(socket, port)).catch(() => null)
+    const own = server?.address() as AddressInfo | undefined
+    const isOwn = (each: Place): boolean => each.port === own?.port && spelling(each.ip) === own.address
+    const place = this.wanted().find(isOwn)
+    if (place === undefined) {
+      const what = own?.port ? formatAddress(own.address, own.port) : `descriptor ${fd}`
+      return `The supervisor has passed on ${what}, which 'bind' and the ports do not name. Make them agree.`
+    }
+    port = place.port
+    this.add({ ip: place.ip, port }, server!)
+    return null
+  }
+
+  get isInherited(): boolean {
+    return (this.parts.inherited?.length ?? 0) > 0
   }
 
   get isClosed(): boolean {
@@ -219,6 +244,11 @@ export class ListeningSockets {
 
 function samePlace(a: Place, b: Place): boolean {
   return a.ip === b.ip && a.port === b.port
+}
+
+/** As the system writes it. */
+function spelling(ip: string): string {
+  return isIP(ip) === 6 ? new SocketAddress({ address: ip, family: 'ipv6' }).address : ip
 }
 
 /** Whether the system may refuse to have both. An IPv6 address can be written in several ways. */

@@ -1,7 +1,7 @@
 /*
  * An appliance carries a Celery and a Sidekiq worker through planned failovers, in which no job is lost, and
  * then through a kill, which can cost only jobs that were on their way to a worker (docs/queues.md).
- * HOLDFAST_HANDOVERS sets the number of planned ones.
+ * HOLDFAST_HANDOVERS sets the number of planned ones. Celery also goes through restarts of the proxies.
  */
 import { expect, onTestFailed, onTestFinished, test } from 'vitest'
 import {
@@ -13,8 +13,10 @@ import {
   until,
   untilSettled,
 } from '../../support/appliance.ts'
+import { freePorts } from '../../support/free-port.ts'
+import { startHaproxy } from '../../support/haproxy.ts'
 import { JobQueue } from '../../support/job-queues/job-queue.ts'
-import '../../support/servers.ts'
+import { startProxy } from '../../support/servers.ts'
 
 const handovers = Number(process.env.HOLDFAST_HANDOVERS ?? 3)
 const timeout = 210_000 + handovers * 30_000
@@ -84,4 +86,36 @@ test('Celery and Sidekiq go through planned failovers and a kill', { timeout }, 
     report(queue, 'after the kill')
   }
   await expectEqual(appliance, promoted)
+})
+
+test('Celery behind HAProxy loses and repeats no job in rolling restarts of two proxies', {
+  timeout,
+}, async () => {
+  const appliance = await startAppliance('quorum-writes receipt')
+  const front = await freePorts(3)
+  const sentinelPorts = appliance.sentinels.map(({ port }) => port)
+  const start = (n: number) => startProxy(sentinelPorts, { port: front + 1 + n })
+  const proxies = [await start(0), await start(1)]
+  using _ = await startHaproxy(
+    front,
+    `listen redis
+      bind 127.0.0.1:${front}
+      option redispatch 1
+      timeout connect 1s
+      timeout client 1h
+      timeout server 1h
+      ${proxies.map(({ port }) => `server at-${port} 127.0.0.1:${port}`).join('\n')}`,
+  )
+  const queue = new JobQueue('Celery', `redis://127.0.0.1:${front}`)
+  onTestFailed(() => console.log(queue.output))
+  onTestFinished(() => queue.close())
+  queue.produce()
+  for (let restarts = 0; restarts < 16; restarts++) {
+    await worksOn(queue)
+    await proxies[restarts % 2].stop()
+    proxies[restarts % 2] = await start(restarts % 2)
+  }
+  await catchesUp(queue, await worksOn(queue))
+  report(queue, 'after eight rolling restarts')
+  expect(queue.account()).toMatchObject({ refused: [], missing: [], repeated: 0 })
 })

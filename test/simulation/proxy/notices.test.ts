@@ -1,4 +1,4 @@
-/* Maintenance notifications, before one shard and before three. */
+/* Maintenance notifications and the end of a proxy, before one shard and before three. */
 import { describe, expect, test } from 'vitest'
 import { start as startShards } from '../shard-proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -25,20 +25,22 @@ describe.each([
   function scene(config = '') {
     const { world, proxy, servers, primary } = begin(config)
     /** `hear` lets time pass, and returns what has arrived, with each notice as its name. */
-    function connect(...lines: string[]) {
-      const client = new VirtualClient(world, proxy.host)
+    function connectFrom(address: string, ...lines: string[]) {
+      const client = new VirtualClient(world, proxy.host, 6379, address)
       client.keepsBytes = true
       const hear = (ms: number, ...requests: string[]): string => {
-        for (const line of requests) client.send(line)
+        if (requests.length > 0) client.sendAtOnce(requests)
         world.run(ms)
         const text = client.received.replace(NOTICE, '$1 ').replaceAll('\r\n', ' ')
         client.received = ''
         return `${text}${client.isClosed ? 'closed' : ''}`.trim()
       }
       hear(50, 'HELLO 3')
-      return { hear, greeting: hear(50, ...lines, 'GET b') }
+      return { client, hear, greeting: hear(50, ...lines, 'GET b') }
     }
-    return { world, proxy, servers, primary, connect }
+    const connect = (...lines: string[]) => connectFrom('client', ...lines)
+    const ask = (line: string) => new VirtualClient(world, primary.host).ask(line)
+    return { world, proxy, servers, primary, connect, connectFrom, ask }
   }
 
   test('the proxy answers the request, and names a mistake', () => {
@@ -74,56 +76,142 @@ describe.each([
     expect(hear(15_000)).toMatch(/^(FAILED_OVER FAILING_OVER )+FAILED_OVER closed$/)
   })
 
-  test('a proxy that stops serves those that it has told to move, and closes the others at once', () => {
-    const { connect, proxy } = scene()
-    const willing = connect(`${ON} none`)
-    const closed = [
-      connect(),
-      connect(`${ON} internal-ip`, 'CLIENT SETINFO LIB-NAME node-redis'),
-      connect(`${ON} none`, 'SELECT 0'),
-      connect(`${ON} none`, 'WATCH b', 'UNWATCH'),
-      connect(...REDIS_PY, 'SUBSCRIBE news'),
+  test('a proxy that stops tells those to move whose libraries can, and serves them meanwhile', () => {
+    const { connect, connectFrom, proxy } = scene()
+    const named = (library: string) => [`CLIENT SETINFO LIB-NAME ${library}`, `${ON} internal-ip`]
+    const willing = [
+      connect(`${ON} none`),
+      connect(...named('Lettuce(spring-data-redis)')),
+      connect(...named('ioredis'), 'SELECT 0'),
     ]
-    proxy.node.drain()
-    expect(closed.map(({ hear }) => hear(20))).toEqual(closed.map(() => 'closed'))
-    expect(willing.hear(8000, 'INCR b')).toBe('MOVING :1')
-    expect(willing.hear(1200, 'INCR b')).toBe(':2 closed')
+    const closed = [
+      [],
+      named('node-redis'),
+      [`${ON} none`, 'SELECT 0'],
+      [...named('Lettuce'), 'WATCH b', 'UNWATCH'],
+      [...named('ioredis'), 'SUBSCRIBE news'],
+    ].map(lines => connectFrom('other', ...lines))
+    proxy.shutDown()
+    expect(willing.map(({ hear }) => hear(700))).toEqual(willing.map(() => 'MOVING'))
+    expect(closed.map(({ hear }) => hear(0))).toEqual(closed.map(() => 'closed'))
+    expect(willing[0].hear(1200, 'INCR b')).toBe(':1 closed')
+  })
+
+  test('a worker records its job and releases its lock, gets no further job, and closes when it is quiet', () => {
+    const { ask, connect, connectFrom, proxy } = scene()
+    const [popper, recorder, locker, subscriber] = [
+      connect(),
+      connect(),
+      connect(),
+      connect('SUBSCRIBE news'),
+    ]
+    const stranger = connectFrom('other')
+    expect(popper.hear(50, 'RPUSH {b}jobs 1 2', 'BLPOP {b}jobs 0')).toMatch(/\$1 1$/)
+    proxy.shutDown()
+    expect(popper.hear(200, 'BLPOP {b}jobs 0')).toBe('')
+    expect(recorder.hear(400, 'HSET {b}running 1 x')).toBe(':1')
+    expect(stranger.hear(0)).toBe('closed')
+    expect(locker.hear(400, 'DEL {b}lock', 'PUBLISH news x')).toMatch(/^:0 :\d$/)
+    expect(subscriber.hear(300)).toMatch(/news \$1 x closed$/)
+    expect([popper, recorder, locker].map(({ hear }) => hear(100))).toEqual(['closed', 'closed', 'closed'])
+    expect([proxy.isRunning, ask('LLEN {b}jobs')]).toEqual([false, ':1'])
+  })
+
+  test('a job that a blocked pop gets while it is taken back can still be recorded', () => {
+    const { ask, connect, connectFrom, proxy, primary, world } = scene()
+    const [popper, recorder, unserved] = [connect(), connect(), connectFrom('other')]
+    popper.hear(50, 'BLPOP {b}jobs 0')
+    unserved.hear(50, 'BLPOP {b}others 0')
+    proxy.shutDown()
+    world.run(450)
+    world.network.cut(primary.host, proxy.host)
+    ask('RPUSH {b}jobs 1')
+    world.run(150)
+    world.network.heal()
+    world.runUntil(() => popper.client.received !== '')
+    expect(popper.hear(200)).toMatch(/\$1 1 closed$/)
+    expect(recorder.hear(50, 'HSET {b}running 1 x')).toBe(':1')
+    expect([unserved.hear(0), ask('RPUSH {b}others 1'), ask('LLEN {b}others')]).toEqual([
+      'closed',
+      ':1',
+      ':1',
+    ])
+  })
+
+  test('a client that is never quiet has a reply to all that has run, and its transactions end first', () => {
+    const { ask, connect, proxy, world } = scene()
+    const [busy, popper, queuing, watching] = [connect(), connect(), connect('MULTI'), connect('WATCH {b}w')]
+    ask(`RPUSH {b}jobs${' 1'.repeat(5)}`)
+    proxy.shutDown()
+    expect(popper.hear(50, 'LPOP {b}jobs')).toBe('$1 1')
+    for (let ms = 0; ms < 4000 && !busy.client.isClosed; ms += ms < 2800 ? 200 : 1) {
+      busy.client.send('INCR b')
+      if (ms === 2600) popper.client.sendAtOnce(['LPOP {b}jobs'])
+      world.run(ms < 2800 ? 200 : 1)
+    }
+    expect(busy.hear(0).split(' ').slice(-2)).toEqual([`:${ask('GET b').split('\n')[1]}`, 'closed'])
+    expect([popper.hear(1000), ask('LLEN {b}jobs')]).toEqual(['closed', ':4'])
+    expect(queuing.hear(50, 'EXEC')).toMatch(/^\*1 \$\d \d+ closed$/)
+    expect(watching.hear(50, 'MULTI')).toBe('+OK')
+    expect(watching.hear(50, 'SET {b}w 1', 'EXEC')).toBe('+QUEUED *1 +OK closed')
+  })
+
+  test('with an inherited socket, it takes connections until all can close, and lets subscribers return first', () => {
+    const { connect, connectFrom, proxy, world } = scene()
+    const [idle, watching] = [connectFrom('other'), connect('WATCH b')]
+    proxy.isInherited = true
+    proxy.shutDown()
+    expect(idle.hear(1000)).toBe('')
+    expect(connect().greeting).toBe('_')
+    expect(watching.hear(50, 'UNWATCH')).toBe('+OK')
+    world.run(800)
+    expect([idle.hear(0), proxy.isRunning]).toEqual(['closed', false])
+    proxy.boot()
+    const [publisher, subscriber] = [0, 1].map(() => new VirtualClient(world, proxy.host))
+    publisher.sendAtOnce(['PUBLISH news x'])
+    world.run(100)
+    subscriber.ask('SUBSCRIBE news')
+    world.run(500)
+    expect(subscriber.replies.map(reply => reply.at(-1))).toEqual(['x'])
   })
 
   test('a connection in a pool is told with its next reply, or closed with nothing to read', () => {
     const { connect, proxy } = scene()
     const [used, idle] = [connect(...REDIS_PY, 'WATCH b'), connect(...REDIS_PY)]
-    proxy.node.drain()
-    expect(used.hear(1000)).toBe('')
-    expect(used.hear(1500, 'INCR b', 'INCR b')).toBe('MOVING :1 :2')
+    proxy.shutDown()
+    expect(used.hear(300)).toBe('')
+    expect(used.hear(3000, 'INCR b', 'INCR b')).toBe('MOVING :1 :2')
     expect(idle.hear(0)).toBe('closed')
   })
 
-  test('the MOVING of each stop has its own number, which is the same for all connections', () => {
-    const { proxy, world } = scene()
-    const stop = (): string[] => {
-      const clients = [0, 1].map(() => new VirtualClient(world, proxy.host))
+  test('the numbers of the notices rise across connections and restarts; one stop has one MOVING', () => {
+    const { connect, primary, proxy, world } = scene()
+    const numbers = (): number[] => {
+      const clients = [0, 1].map(() => connect(`${ON} none`).client)
       for (const client of clients) {
-        client.keepsBytes = true
-        client.sendAtOnce(['HELLO 3', `${ON} none`])
+        primary.pause(380)
+        client.send('GET b')
+        world.run(2000)
       }
-      world.run(2000)
-      proxy.node.drain()
+      proxy.shutDown()
       world.run(50)
-      return clients.map(({ received }) => /MOVING\r\n:(\d+)/.exec(received)![1])
+      const of = (name: string) =>
+        clients.map(({ received }) => Number(new RegExp(`${name}\r\n:(\\d+)`).exec(received)![1]))
+      expect([of('FAILED_OVER'), of('MOVING')[0]]).toEqual([of('FAILING_OVER'), of('MOVING')[1]])
+      return [...of('FAILING_OVER'), of('MOVING')[0]]
     }
-    const first = stop()
+    const first = numbers()
     proxy.kill()
     proxy.boot()
-    const second = stop()
-    expect([first[1], second[1]]).toEqual([first[0], second[0]])
-    expect(Number(second[0])).toBeGreaterThan(Number(first[0]))
+    world.run(2000)
+    const all = [...first, ...numbers()]
+    expect(all).toEqual([...new Set(all)].sort((a, b) => a - b))
   })
 
   test('WATCH fails after MOVING if the library might exchange the connection before EXEC', () => {
     const { connect, proxy } = scene()
     const { hear } = connect(`${ON} none`)
-    proxy.node.drain()
+    proxy.shutDown()
     expect(hear(50)).toBe('MOVING')
     expect(hear(50, 'WATCH b')).toBe('closed')
   })

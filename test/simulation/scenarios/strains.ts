@@ -165,7 +165,7 @@ const STRAINS = {
     if (!proxy.isRunning) return null
     if (how !== 'pause')
       proxy.life.atEnd.add(() => world.time.after(ms, () => proxy.isRunning || proxy.boot()))
-    if (how === 'drain') proxy.life.soon(() => proxy.node.drain())
+    if (how === 'drain') proxy.life.soon(() => proxy.shutDown())
     else proxy[how](ms)
     return `${how} at ${proxy.host}`
   },

@@ -36,7 +36,7 @@ test('sentinels know which proxies serve', () => {
   world.run(500)
   expect(states()).toEqual(['10.0.3.1 1 ok', '10.0.3.2 1 ok', '10.0.3.3 1 ok', '10.0.4.1 0 ok', 'app 0 ok'])
   site.mark([proxies[3]], { drained: true })
-  for (const each of [leaving, proxies[1]]) each.node.drain()
+  for (const each of [leaving, proxies[1]]) each.shutDown()
   dying.kill()
   proxies[2].pause(6000)
   world.run(5500)

@@ -14,7 +14,7 @@ test('the journal has each death of a proxy once, and neither a clean stop nor a
   site.start().found()
   for (const n of [1, 2]) new ProxyMachine(world, `10.0.4.${n}`, [sentinels[1]], 'announce-ip app').boot()
   proxies[1].kill()
-  proxies[2].node.drain()
+  proxies[2].shutDown()
   proxies[3].kill()
   world.run(1000)
   for (const n of [1, 2]) proxies[n].boot()

@@ -17,9 +17,9 @@ export class VirtualClient {
   keepsBytes = false
 
   /** Lets time pass until the connection is open or refused. */
-  constructor(world: World, host: string, port = 6379) {
+  constructor(world: World, host: string, port = 6379, from = 'client') {
     this.world = world
-    this.socket = world.network.dial(new Life(world.time, 'client'), host, port, {
+    this.socket = world.network.dial(new Life(world.time, from), host, port, {
       opened: () => (this.isOpen = true),
       data: (chunk, n) => this.receive(latin1(chunk, 0, n)),
       closed: () => (this.isClosed = true),

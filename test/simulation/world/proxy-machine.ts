@@ -14,6 +14,8 @@ export class ProxyMachine extends Host {
   neighbour: Pick<SentinelMachine, 'file'> | null = null
   config: string
   port = 6379
+  /** As if a supervisor held the listening socket. */
+  isInherited = false
   private lastRead: { file: string; logins: Logins } | undefined
   private stopListening: (() => void) | null = null
 
@@ -55,7 +57,7 @@ export class ProxyMachine extends Host {
     this.stopListening = network.listen(life, this.port, connection =>
       this.node.accept(connection, null, false),
     )
-    this.node.start()
+    this.node.start(this.isInherited)
   }
 
   /** The proxy asks at each tick, and the file rarely changes. */
@@ -67,7 +69,7 @@ export class ProxyMachine extends Host {
 
   /** SIGTERM. */
   shutDown(): void {
-    this.stopListening?.()
-    this.node.drain()
+    const { isInherited } = this
+    if (!this.node.isDraining) this.node.drain({ isInherited, close: () => this.stopListening?.() })
   }
 }

@@ -1,13 +1,16 @@
-"""A Celery application with the settings of docs/queues.md. Run as a program, it submits jobs."""
+"""A Celery application at a URL, or with the settings of docs/queues.md. Run as a program, it submits jobs."""
 import json, os, select, sys
 from celery import Celery
 
-sentinels = json.loads(os.environ["SENTINELS"])
-app = Celery("jobs", broker=";".join("sentinel://%(host)s:%(port)d" % each for each in sentinels))
-app.conf.broker_transport_options = {"master_name": "mymaster"}
-app.conf.broker_connection_max_retries = None
-app.conf.task_acks_late = True
-app.conf.task_publish_retry_policy = {"max_retries": 180, "interval_start": 0, "interval_step": 0.1, "interval_max": 1}
+if "BROKER" in os.environ:
+    app = Celery("jobs", broker=os.environ["BROKER"])
+else:
+    sentinels = json.loads(os.environ["SENTINELS"])
+    app = Celery("jobs", broker=";".join("sentinel://%(host)s:%(port)d" % each for each in sentinels))
+    app.conf.broker_transport_options = {"master_name": "mymaster"}
+    app.conf.broker_connection_max_retries = None
+    app.conf.task_acks_late = True
+    app.conf.task_publish_retry_policy = {"max_retries": 180, "interval_start": 0, "interval_step": 0.1, "interval_max": 1}
 
 
 def note(word, number, remark=""):

@@ -48,10 +48,12 @@ export class JobQueue {
   private readonly worker: ChildProcess
   private producer: ChildProcess | undefined
 
-  constructor(name: JobQueue['name'], sentinels: { host: string; port: number }[]) {
+  /** @param at the sentinels; or for Celery with its default settings, a URL */
+  constructor(name: JobQueue['name'], at: { host: string; port: number }[] | string) {
     this.name = name
     writeFileSync(this.journal, '')
-    this.env = { ...process.env, SENTINELS: JSON.stringify(sentinels), JOURNAL: this.journal }
+    const target = typeof at === 'string' ? { BROKER: at } : { SENTINELS: JSON.stringify(at) }
+    this.env = { ...process.env, ...target, JOURNAL: this.journal }
     this.worker = this.start(PROGRAMS[name].worker)
   }
 
