@@ -11,6 +11,7 @@ import { trimEnd } from '../../shared/bytes/ascii.ts'
 import { entryPoint } from '../become.ts'
 import { removePid, writePid } from '../core/local/directory.ts'
 import type { Program } from '../core/local/layout.ts'
+import { HeldSockets } from './held-sockets.ts'
 
 /** A server saves its data before it ends. */
 const stopPatienceMs = 120_000
@@ -21,6 +22,9 @@ export class NodeProcess {
   readonly node: Program
   /** Called when the process ends without a request; `why` reads like `was killed by SIGKILL`. */
   onDeath: (why: string) => void = () => {}
+  /** When it was last started, by `performance.now()`. */
+  startedAt = 0
+  private readonly sockets = new HeldSockets()
   private child: ChildProcess | undefined
   private stopping = false
 
@@ -34,11 +38,18 @@ export class NodeProcess {
 
   start(): void {
     const { kind, configPath, logPath, directory, pidPath } = this.node
+    this.startedAt = performance.now()
+    const held = kind === 'proxy' ? this.sockets.descriptorsFor(this.node) : []
     const log = openSync(logPath, 'a')
     const child = spawn(process.execPath, [entryPoint(kind), configPath], {
       cwd: directory,
       detached: true,
-      stdio: ['ignore', log, log],
+      stdio: ['ignore', log, log, ...held],
+      env: {
+        ...process.env,
+        LISTEN_FDS: held.length > 0 ? `${held.length}` : undefined,
+        LISTEN_PID: undefined,
+      },
     })
     closeSync(log)
     this.child = child
@@ -52,6 +63,7 @@ export class NodeProcess {
   /** Asks the process to end and waits until it has; sends SIGKILL if it takes too long. */
   async stop(): Promise<void> {
     this.stopping = true
+    this.sockets.close()
     const child = this.child
     if (!child) return
     const ended = new Promise<void>(resolve => child.once('exit', () => resolve()))

@@ -23,7 +23,7 @@ import {
   proxyIn,
   proxyOffset,
 } from '../core/local/layout.ts'
-import { LocalAppliance, proxyUrl } from '../core/local/local.ts'
+import { proxyUrl } from '../core/local/local.ts'
 import { SHARD_PROXY_OFFSET, SPANNING_WRITES } from '../core/local/shard-proxy.ts'
 import { authorityOf, tlsLines } from '../core/local/tls.ts'
 import type { Words } from '../core/local/wording.ts'
@@ -98,7 +98,7 @@ export function writeProxyConfig(plan: Layout, port: number, wishes: readonly Li
       : [`primary-name ${masterName}`, `logins-from ${relative(proxy.directory, peers[0]!.configPath)}`]),
     ...(isCluster && holdsCache(plan) ? [SPANNING_WRITES.join(' ')] : []),
     'tcp-backlog 4096',
-    'drain-timeout 1000',
+    'drain-timeout 2500',
   ]
   mkdirSync(proxy.directory, { recursive: true })
   if (!existsSync(proxy.configPath)) writeFileSync(proxy.configPath, `${first.join('\n')}\n`)
@@ -137,9 +137,15 @@ export function hasStarted(controlUrl: string, needsPrimary = true): Promise<boo
 
 /**
  * @param password is shown in the URL
+ * @param isHidden there is one, which must not be shown
  * @returns where applications connect, or why the proxy has been given up
  */
-export async function startProxy(supervisor: Supervisor, proxy: Program, password?: string): Promise<string> {
+export async function startProxy(
+  supervisor: Supervisor,
+  proxy: Program,
+  password: string | undefined,
+  isHidden: boolean,
+): Promise<string> {
   let failure: string | null = `has found no primary within ${READY_WITHIN_MS / 1000} s`
   identifyProxy(supervisor.plan)
   if (supervisor.plan.shards > 0) lendLogin(supervisor, proxy)
@@ -153,7 +159,6 @@ export async function startProxy(supervisor: Supervisor, proxy: Program, passwor
   const look = async () => process.pid === undefined || (await isReady()) || 'it is not ready'
   if ((await attempt(until(look, { waitMs: READY_WITHIN_MS, pollMs: 25 }))) === true && process.pid) {
     failure = null
-    const isHidden = password === undefined && !LocalAppliance.in(supervisor.plan.dataDirectory)!.isOpen
     const more = isHidden ? spelled(' with a password; "holdfast url" prints the whole URL') : ''
     return `Applications connect to ${withPassword(proxyUrl(supervisor.plan)!, password)}${more}`
   }

@@ -167,7 +167,8 @@ export async function up(given: Given, words: Words): Promise<void> {
     await stop()
     throw failure
   }
-  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy, shown) : lack
+  const isHidden = shown === undefined && !appliance.isOpen
+  const ofProxy = proxy && !stopped ? await startProxy(supervisor, proxy, shown, isHidden) : lack
   if (resizes && !stopped) {
     if (ofProxy !== undefined) print(...ofProxy.split('\n'))
     const unfinished = await attempt(startup.resize())

@@ -17,7 +17,7 @@ import { readChecked } from '../../../shared/io/disk/checked-files.ts'
 import { configFiles, readEdited } from '../../../shared/io/disk/config-files.ts'
 import { parsed, texts } from '../../../shared/replication/schema.ts'
 import type { Login } from '../io/address.ts'
-import type { Node } from './layout.ts'
+import type { Node, Program } from './layout.ts'
 
 /** A directive and its arguments, one character per byte. */
 export type Line = readonly string[]
@@ -43,12 +43,12 @@ export function hashRule(password: string): string {
   return `#${createHash('sha256').update(password).digest('hex')}`
 }
 
-export class Access {
-  readonly node: Node
+export class Access<Of extends Program = Node> {
+  readonly node: Of
   readonly lines: Line[] = []
 
   /** Of files that are missing or damaged it reads what it can: the node's start reports them. */
-  constructor(node: Node) {
+  constructor(node: Of) {
     this.node = node
     const inDirectory = (path: string) => fromUtf8(resolve(node.directory, utf8(path)))
     const reader: ConfigReader = {

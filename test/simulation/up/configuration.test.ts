@@ -47,7 +47,7 @@ test('so have sentinels and the proxy, and each journal learns of a failover', a
   let appliance: Appliance
   expect((await runPlan(plan, { ready: (_, seen) => (appliance = seen) })).violation).toBe(null)
   const { proxies, sentinels, servers } = appliance
-  expect(proxies[0].node.store.number('drain-timeout')).toBe(1000)
+  expect(proxies[0].node.store.number('drain-timeout')).toBe(2500)
   expect(servers[0].node.deployment.record.members.at(-1)).toMatchObject({ kind: 'proxy' })
   for (const { state } of sentinels) expect(state.masters.get('m').authUser).toBe('holdfast-node')
   for (const { disk, host } of [...servers, ...sentinels]) {
