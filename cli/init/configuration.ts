@@ -143,7 +143,7 @@ function shardLines(plan: Plan): string[] {
 }
 
 /** On many hosts their own name stands for a loopback address. */
-function addressesOf(host: string, isName: boolean): string {
+export function addressesOf(host: string, isName: boolean): string {
   return isName ? '* -::*' : isLoopbackHost(host) ? host : `${host} 127.0.0.1`
 }
 

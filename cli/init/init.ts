@@ -17,7 +17,7 @@ import { changedTopics, configurationIn, describeReplacement } from './replaceme
 import { ROTATION_FILE, SECRETS, secretsIn } from './secrets.ts'
 import { changeOfNodes } from './shards.ts'
 import { shareSecrets } from './standby.ts'
-import { installedConfigs, installerOf, unitOf } from './systemd.ts'
+import { installedConfigs, installerOf, socketOf, unitOf } from './systemd.ts'
 import { describeUpdate, putConfiguration, UPDATER, updaterOf } from './update.ts'
 import { wishesOf } from './wishes.ts'
 
@@ -60,6 +60,8 @@ export function init(given: InitFlags): string[] {
     const rotation = (service.kind === 'sentinel' && output.read(ROTATION_FILE)) || ''
     putConfiguration(output, service, text + rotation, wishes)
     output.put(`${service.host}/${service.unit}.service`, unitOf(plan, service, wishes))
+    if (service.kind === 'proxy')
+      output.put(`${service.host}/${service.unit}.socket`, socketOf(plan, service))
   }
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   output.put(UPDATER, fromUtf8(updaterOf(plan)), true)

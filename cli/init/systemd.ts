@@ -1,7 +1,10 @@
 /* The units of a host, confined like those of examples/deploy, and the script that installs its files. */
+import { readBindAddress } from '../../shared/io/net/bind-address.ts'
+import { hostAndPort } from '../../shared/replication/remedies.ts'
 import { maxmemoryCommand } from '../core/local/memory-share.ts'
+import { addressesOf } from './configuration.ts'
 import { unitLinesFor } from './paths.ts'
-import { CONFIG_DIRECTORY, type Plan, type Service, TLS_FILES, USER } from './plan.ts'
+import { CONFIG_DIRECTORY, type Plan, PROXY_FILE, type Service, TLS_FILES, USER } from './plan.ts'
 
 export function unitOf(
   { program, services }: Plan,
@@ -15,6 +18,8 @@ export function unitOf(
   const sentinel = kind === 'server' ? services.find(each => each.kind === 'sentinel') : undefined
   // Loading takes as long as it takes, and so do a handover and a save at the end.
   const timeout = kind === 'server' ? 'infinity' : '30'
+  // Without its socket unit, the proxy opens the port itself.
+  const socket = kind === 'proxy' ? ` ${unit}.socket` : ''
   const ofPaths = kind === 'server' ? unitLinesFor(unit, wishes) : []
   const [dir, writable] =
     kind === 'proxy'
@@ -29,8 +34,8 @@ ReadWritePaths=${CONFIG_DIRECTORY}${backups === undefined ? '' : ` -${backups}`}
   return `# Written by \`holdfast init\`. Change it with \`systemctl edit ${unit}\`.
 [Unit]
 Description=Holdfast ${kind} on port ${port}
-After=network-online.target${sentinel ? ` ${sentinel.unit}.service` : ''}
-Wants=network-online.target
+After=network-online.target${sentinel ? ` ${sentinel.unit}.service` : ''}${socket}
+Wants=network-online.target${socket}
 StartLimitIntervalSec=0
 
 [Service]
@@ -58,6 +63,37 @@ WantedBy=multi-user.target
 `
 }
 
+/**
+ * systemd holds the proxy's port while it restarts. The socket lasts only while its service is wanted: a
+ * connection must not start a proxy that an operator has stopped.
+ */
+export function socketOf({ hasNames }: Plan, { host, port }: Service): string {
+  const addresses = addressesOf(host, hasNames).split(' ').map(readBindAddress)
+  return `# Written by \`holdfast init\`. The addresses must be those of ${CONFIG_DIRECTORY}/${PROXY_FILE}.
+[Unit]
+Description=Holdfast proxy's port ${port}
+StopWhenUnneeded=yes
+
+[Socket]
+${addresses.map(each => `ListenStream=${hostAndPort(each.host, port)}\n`).join('')}BindIPv6Only=ipv6-only
+FreeBind=yes
+Backlog=4096
+TriggerLimitIntervalSec=0
+`
+}
+
+/** The proxy does not start with a socket that its file does not name, and that file may have been edited. */
+function socketInstallation({ unit }: Service): string {
+  return `places() { grep -aiE '^(bind|port|tls-port) ' "$1"; }
+if [ "$(places ${PROXY_FILE})" = "$(places $etc/${PROXY_FILE})" ]; then
+  unit=${unit}.socket
+  cmp -s "$unit" "$system/$unit" || put_unit
+else
+  echo "$etc/${PROXY_FILE} has other addresses, so ${unit}.socket was not installed."
+fi
+`
+}
+
 /** Another CA would cut the running processes off from the other hosts. */
 const INSTALL_TLS = `if [ "$mode" != --replace ] && [ -e $etc/${TLS_FILES.ca} ] &&
   ! cmp -s ${TLS_FILES.ca} $etc/${TLS_FILES.ca}; then
@@ -75,6 +111,7 @@ export function installedConfigs(installer = ''): string[] {
 /** plan.ts admits no character in a host or the program that a shell would act on. */
 export function installerOf({ program, services, tls }: Plan, host: string): string {
   const own = services.filter(each => each.host === host)
+  const proxy = own.find(({ kind }) => kind === 'proxy')
   return `#!/bin/sh
 # Installs the files of ${host}, and starts its units. Run it there as root; it may be run again.
 # --update restarts the processes whose settings have changed; --replace is for a host that has never joined.
@@ -131,7 +168,8 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   elif [ "$mode" = --update ]; then
     # A process that runs may rewrite its file. That has the roles, so a full disk must leave it whole.
     trap 'systemctl start "$unit"' EXIT
-    systemctl stop "$unit"
+    # The proxy does not, and keeps its port only through a restart.
+    if [ "$file" = ${PROXY_FILE} ]; then begin=restart; else begin=start; systemctl stop "$unit"; fi
     # Its owner could have made it a link to a file that only root may read.
     (umask 077 && dd if="$etc/$file" of=former iflag=nofollow status=none)
     own -m 0600 former "$etc/$file.former"
@@ -141,7 +179,7 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
     put_unit
     mv "$etc/$file.next" "$etc/$file"
     trap - EXIT
-    systemctl start "$unit" || {
+    systemctl $begin "$unit" || {
       mv "$etc/$file.former" "$etc/$file"
       mv "$system/$unit.former" "$system/$unit"
       systemctl daemon-reload
@@ -157,7 +195,7 @@ for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   cmp -s "$unit" "$system/$unit" || put_unit
   [ ! -e "$file.set" ] || own -m 0600 "$file.set" $etc/
 done
-systemctl enable --now $units
+${proxy ? socketInstallation(proxy) : ''}systemctl enable --now $units
 echo "Started: $units"
 `
 }

@@ -96,6 +96,26 @@ test.each([
   expect(names('*/holdfast-proxy.service')).toHaveLength(proxies)
 })
 
+test.each([
+  ['a,b,c', ['0.0.0.0:16379', '[::]:16379']],
+  ['fd00::1,fd00::2,fd00::3', ['[fd00::1]:16379', '127.0.0.1:16379']],
+])("systemd holds the proxy's port on %s, unless its file names others", (hosts, places) => {
+  run({ hosts: [hosts] })
+  const [host] = hosts.split(',')
+  expect(read(`${host}/holdfast-proxy.socket`).match(/(?<=^ListenStream=).*/gm)).toEqual(places)
+  expect(read(`${host}/holdfast-proxy.service`).match(/^\w+(?==.* holdfast-proxy.socket$)/gm)).toEqual([
+    'After',
+    'Wants',
+  ])
+  const [part] = /^places.*?^fi$/ms.exec(read(`${host}/install.sh`))
+  const install = () =>
+    exec('sh', '-c', `cd '${host}'; etc=..; system=..; put_unit() { echo $unit; }\n${part}`).stdout
+  writeFileSync(path('proxy.conf'), read(`${host}/proxy.conf`))
+  expect(install()).toBe('holdfast-proxy.socket\n')
+  writeFileSync(path('proxy.conf'), `${read('proxy.conf')}bind 127.0.0.1\n`)
+  expect(install()).toContain('was not installed')
+})
+
 test('no later run changes a secret, and only --force another file', () => {
   run({ tls: true })
   const first = secrets()
@@ -138,7 +158,7 @@ test('a certificate that is removed is renewed, and those that are kept must fit
 test.skipIf(spawnSync('systemd-analyze', ['--version']).error)('systemd has no remark on the units', () => {
   run({ program: '/bin/true' })
   run({ program: '/bin/true', shards: 1, force: true })
-  const { status, stderr } = exec('systemd-analyze', 'verify', ...names('a/*.service'))
+  const { status, stderr } = exec('systemd-analyze', 'verify', ...names('a/*.{service,socket}'))
   expect([status, stderr.match(/.*holdfast.*/g)]).toEqual([0, null])
 })
 
