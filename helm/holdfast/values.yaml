@@ -293,7 +293,7 @@ proxy:
   holdSeconds: 30
   # -- How long a pod that is terminated still takes connections, seconds. Load balancers must have dropped it by then.
   leaveSeconds: 5
-  # -- How long it then waits for the replies to requests in flight, seconds.
+  # -- How long it may then serve its clients while they finish their jobs and transactions, seconds.
   drainSeconds: 10
   # -- Processor and memory of each proxy.
   resources:

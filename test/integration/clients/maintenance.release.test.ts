@@ -1,5 +1,5 @@
 /*
- * node-redis and today's redis-py have a timeout of one second, and count through a frozen primary and a
+ * ioredis, node-redis and today's redis-py have a timeout of one second, and count through a frozen primary and a
  * rolling restart of the proxies. test/simulation/proxy/notices.test.ts has the cases.
  */
 import { spawn } from 'node:child_process'
@@ -8,6 +8,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { expect, onTestFinished, test } from 'vitest'
 import { replaceSilent, startAppliance, until, untilWhole } from '../../support/appliance.ts'
@@ -43,9 +44,13 @@ test('no request fails, and no write runs twice', async () => {
   const errors: unknown[] = []
   const client = createClient({ url, maintEndpointType: 'none', socket: { socketTimeout: 1000 } })
   await client.on('error', error => errors.push(error)).connect()
+  const io = new Redis(url, { commandTimeout: 1000, maintRelaxedCommandTimeout: 30_000 })
+  io.on('error', error => errors.push(error)).on('reconnecting', () => errors.push('ioredis was closed'))
   let isOver = false
   const count = async (): Promise<void> => {
-    for (let number = 1; !isOver; await sleep(10)) expect(await client.incr('node')).toBe(number++)
+    for (let number = 1; !isOver; await sleep(10), number++)
+      expect(await Promise.all([client.incr('node'), io.incr('io')])).toEqual([number, number])
+    io.disconnect()
     client.destroy()
   }
   const goOn = async (): Promise<void> => {
