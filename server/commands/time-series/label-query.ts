@@ -35,7 +35,7 @@ export function runLabelQuery(ctx: NodeContext, name: string, args: Args, query:
   search.attempt(ctx, () => {
     checkRequestSize(args)
     const halves = shardQueryOf(ctx, query, permits)
-    const gather = clusterSearch!.shards.gatherKeys([name, ...textsOf(args, 1)], halves)
+    const gather = clusterSearch!.shards.gatherKeys(ctx, [name, ...textsOf(args, 1)], halves)
     const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
     search.runner.run(ctx, halves.answer(gather, caller), halves)
   })

@@ -6,6 +6,7 @@
  * a key that both have is counted once.
  */
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
+import type { Client } from '../../../shared/client/client.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { formatRanges } from '../../cluster/slot-ranges.ts'
@@ -22,9 +23,11 @@ import type { Found, ShardQuery } from './shard-query.ts'
 
 /** For how long slots are asked for again; it covers a slot's commit and a fast failover. */
 const PATIENCE_MS = 2000
+/** A client of the URL waits for a shard with any other request too: for the usual `hold-timeout`. */
+const ROUTED_PATIENCE_MS = 30_000
 const PAUSE_MS = 20
 /** The errors of a node that may soon answer, or be replaced. */
-const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|UNBLOCKED)/
+const PASSING = /^(NOANSWER|TRYAGAIN|LOADING|BUSY|CLUSTERDOWN|MASTERDOWN|NOQUORUM|NOREPLICAS|UNBLOCKED)/
 
 export interface Surroundings {
   readonly local: Local
@@ -69,12 +72,12 @@ export class Gathering {
     this.run = run
   }
 
-  *gather(index: { checkAlive(): void }): Task<Found> {
+  *gather(index: { checkAlive(): void }, { link }: Client): Task<Found> {
     const { local } = this.around
     try {
       yield* this.round(this.firstSubqueries())
       if (this.open.size === 0) return this.joined()
-      const deadline = local.now() + PATIENCE_MS
+      const deadline = local.now() + (link?.isRouted ? ROUTED_PATIENCE_MS : PATIENCE_MS)
       while (this.open.size > 0) {
         index.checkAlive()
         if (this.open.values().every(({ target }) => target === null)) {

@@ -102,15 +102,16 @@ export class Shards {
       throw new SearchError('CLUSTERDOWN The cluster is down')
     const origin = register.originOf(index.name)
     const query = { words: words.with(1, index.name), dialect, origin, keys: keyRulesOf(ctx, args) }
-    const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather(index)
-    const caller = { user: ctx.client.user, visibility: search.visibility(ctx, args) }
+    const { client } = ctx
+    const gather = (run: Run) => new Gathering(this, query, shardQuery, run).gather(index, client)
+    const caller = { user: client.user, visibility: search.visibility(ctx, args) }
     search.run(ctx, shardQuery.answer(gather, caller), shardQuery)
   }
 
   /** For a query that needs no index, and leaves the caller's rights to the answering node. */
-  gatherKeys(words: readonly string[], shardQuery: ShardQuery): Gather {
+  gatherKeys({ client }: ServerContext, words: readonly string[], shardQuery: ShardQuery): Gather {
     const query = { words, dialect: 1, origin: 'none', keys: null }
-    return run => new Gathering(this, query, shardQuery, run).gather({ checkAlive() {} })
+    return run => new Gathering(this, query, shardQuery, run).gather({ checkAlive() {} }, client)
   }
 
   /**

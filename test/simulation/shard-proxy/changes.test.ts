@@ -67,6 +67,25 @@ test.each(['FT.SEARCH i *', 'FT.AGGREGATE i * LOAD 1 @n'])('%s waits for writes 
   expect(stringsOf(client.replies[1]!)).toContain('42')
 })
 
+test('a query waits for a shard without a quorum as MGET does, wherever it is answered', () => {
+  const { connect, scene, world } = start()
+  connect('FT.CREATE i SCHEMA n NUMERIC', `HSET ${B} n 42`, `TS.ADD {${B}}t 1 42 LABELS a b`)
+  const clients = [A, B].flatMap(key => [connect(`EXISTS ${key}`), connect(`EXISTS ${key}`)])
+  const primary = scene.owner(B)!
+  const replicas = scene.servers.filter(each => each !== primary && scene.nodesOf(1).includes(each))
+  scene.cut([primary], replicas)
+  for (const replica of replicas) replica.pause(3600)
+  world.run(600)
+  for (const [i, client] of clients.entries())
+    client.send(i % 2 === 0 ? 'FT.SEARCH i *' : 'TS.MRANGE - + FILTER a=b')
+  world.run(3000)
+  world.network.heal()
+  world.runUntil(() => clients.every(({ isClosed, replies }) => isClosed || replies.length > 0))
+  expect(clients.map(({ replies }) => replies[0])).toEqual(
+    clients.map(() => expect.stringMatching(/^\*.*42/s)),
+  )
+})
+
 test('after MOVED, later requests do not overtake', () => {
   const { connect, freezeMap, move, proxy, scene, world } = start()
   const client = connect(`SET ${A} 1`)
