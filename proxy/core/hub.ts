@@ -10,7 +10,7 @@ import type { CloseReason, Stats } from './stats.ts'
 import type { Trunks } from './trunks.ts'
 
 /** Where a client connects from, and what its TLS certificate says. The servers are told this. */
-export type ClientOrigin = Pick<Attachment, 'addr' | 'names' | 'isRemote' | 'lacksCertificate'>
+export type ClientOrigin = Pick<Attachment, 'addr' | 'laddr' | 'names' | 'isRemote' | 'lacksCertificate'>
 
 export interface Hub<Session> {
   /** That of its shard in a cluster. */

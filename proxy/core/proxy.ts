@@ -103,6 +103,7 @@ export class ProxyNode implements Host {
     this.stats.connections++
     const guest = this.backend.accept(client, {
       addr: unixPath === null ? client.addr : `${unixPath}:0`,
+      laddr: unixPath === null ? client.laddr : `${unixPath}:0`,
       names: { CN: client.certificateNames('CN'), URI: client.certificateNames('URI') },
       isRemote: unixPath === null && !isLoopback(client.remoteHost ?? ''),
       lacksCertificate: this.usesTls && !isCertified,

@@ -10,7 +10,7 @@ import { ClientState } from './client-state.ts'
 import { Flow, type Peer, WINDOW } from './flow.ts'
 import type { Gate } from './gate.ts'
 import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
-import { timeoutMsOf } from './notable.ts'
+import { type Notable, timeoutMsOf } from './notable.ts'
 import { Notices } from './notices.ts'
 import { Outcomes } from './outcomes.ts'
 import { Replies } from './replies.ts'
@@ -90,6 +90,12 @@ export abstract class SessionFront implements ConnectionEvents {
     const { requests, state } = this
     const follows = requests.next?.name === 'XREAD' || requests.next?.name === 'TS.READ'
     return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || follows)
+  }
+
+  /** Whether it has waited for this server with a CLIENT KILL, which must find the others there. */
+  get goesLast(): boolean {
+    const kills = ({ name, words }: Notable): boolean => name === 'CLIENT' && /^kill$/i.test(words[1] ?? '')
+    return this.outcomes.attempt > 1 && this.requests.notables.values().some(kills)
   }
 
   get awaitsReply(): boolean {

@@ -12,6 +12,8 @@ import { Trunks } from './trunks.ts'
 const RETRY_MS = 10
 /** How long requests wait for other sessions' subscriptions and scripts, which they may need. */
 const PRECEDENCE_MS = 100
+/** The time that the sessions of all proxies get to reach a new primary, before one that `goesLast`. */
+const RETURN_MS = 500
 
 /** What all shards have of their proxy. */
 export interface Common {
@@ -54,6 +56,8 @@ export class Shard implements Hub<Session> {
   private readonly restored = new Set<Session>()
   /** Those that go first, and are not restored yet. */
   private readonly preceding = new Set<Session>()
+  /** Those that go last, and are restored; each with a token of its present wait. */
+  private readonly following = new Map<Session, object>()
   private isRetryDue = false
   /** Whether the primary has taken a session since the last retry. */
   private isServing = false
@@ -101,7 +105,10 @@ export class Shard implements Hub<Session> {
     keep(this.sessions, phase !== 'closed')
     keep(this.waiting, isWaiting)
     keep(this.parked, phase === 'parked')
-    keep(this.restored, phase === 'restored')
+    const follows = phase === 'restored' && session.goesLast
+    keep(this.restored, phase === 'restored' && !follows)
+    this.following.delete(session)
+    if (follows) this.releaseLater(session)
     keep(this.preceding, isWaiting && phase !== 'restored' && session.goesFirst)
     if (phase === 'parked') this.retrySoon()
     if (phase !== 'restored') return
@@ -113,6 +120,14 @@ export class Shard implements Hub<Session> {
   private release(): void {
     for (const session of this.restored) if (session.goesFirst) session.goLive()
     for (const session of this.restored) session.goLive()
+  }
+
+  private releaseLater(session: Session): void {
+    const wait = {}
+    this.following.set(session, wait)
+    this.ports.timers.after(RETURN_MS, () => {
+      if (this.following.get(session) === wait) session.goLive()
+    })
   }
 
   /** One session at a time asks, so that a server in an election is not flooded. The others follow it. */

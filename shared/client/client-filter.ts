@@ -68,7 +68,7 @@ const READERS: Record<string, Reader> = {
     return host.users.get(user) !== undefined ? client => client.user === user : `ERR No such user '${user}'`
   },
   ADDR: equal(client => client.addr),
-  LADDR: equal(client => client.laddr),
+  LADDR: equal(client => client.shownLaddr),
   NAME: equal(client => client.name),
   FLAGS: letters('flags', FLAG_LETTERS, clientFlags),
   'LIB-NAME': equal(client => client.libName),

@@ -195,6 +195,8 @@ export class Client {
   /** `ip:port` of the peer and of this end; for a unix socket its path with `:0`. */
   addr: string
   laddr: string
+  /** What CLIENT LIST shows as `laddr`: behind a proxy, the proxy's end of the client's connection. */
+  shownLaddr: string
   readonly unixSocket: boolean
   /** The file descriptor, or -1 where the platform hides it. */
   fd: number
@@ -267,6 +269,7 @@ export class Client {
     this.parser = new RequestParser()
     this.addr = addr
     this.laddr = laddr
+    this.shownLaddr = laddr
     this.unixSocket = unixSocket
     this.fd = -1
     this.createdAt = now

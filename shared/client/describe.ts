@@ -25,7 +25,7 @@ export function describeClient(client: Client, now: number, argvBytes: number): 
   const able = capabilities(client)
   const { commands = 0, bytesIn = 0, bytesOut = 0 } = client.link?.overhead ?? {}
   return (
-    `id=${client.id} addr=${client.addr} laddr=${client.laddr} fd=${client.fd}` +
+    `id=${client.id} addr=${client.addr} laddr=${client.shownLaddr} fd=${client.fd}` +
     ` name=${client.name.slice(0, NAME_SHOWN)} age=${seconds(now - client.createdAt)}` +
     ` idle=${seconds(now - client.lastInteraction)} flags=${clientFlags(client)}` +
     (able === '' ? '' : ` capa=${able}`) +

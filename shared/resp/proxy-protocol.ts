@@ -30,6 +30,8 @@ export interface Attachment {
   readonly user: string
   readonly password: string
   readonly addr: string
+  /** Where the client has reached the proxy; believed like `addr`. Proxies of 0.7.0 leave it out. */
+  readonly laddr?: string
   /** The CLIENT ID that it has had so far, or 0. */
   readonly clientId: number
   /** Those in the client's certificate, by the values of `tls-auth-clients-user`. */

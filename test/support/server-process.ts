@@ -314,7 +314,10 @@ export async function startHoldfast(options: ProcessOptions = {}): Promise<Serve
   const server = await launch(subject, false, { ...options, args: [...quorum, ...(options.args ?? [])] })
   if (isDirect) return server
   const replicas = through === 'quorum' ? await addSyncSet(server) : []
-  server.companions.push(await startProxy([await fixedSentinel(server.port)], { args: ['--drain-timeout', '0'] }), ...replicas)
+  server.companions.push(
+    await startProxy([await fixedSentinel(server.port)], { args: ['--drain-timeout', '0'] }),
+    ...replicas,
+  )
   return server
 }
 

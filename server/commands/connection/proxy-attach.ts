@@ -25,6 +25,7 @@ import type { NodeContext } from '../../subsystems.ts'
 import { answerAboutShards, SHARD_VERBS } from './proxy-shards.ts'
 
 const ATTACHMENT_MAX = 16_384
+const ADDRESS = /^[\d[/][!-~]{0,200}:\d+$/
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
 const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
@@ -79,6 +80,7 @@ function readAttachment(text: string): Attachment | null {
       wish.user,
       wish.password,
       wish.addr,
+      wish.laddr ?? '',
       wish.ticket,
       wish.wroteIn,
       wish.shard ?? '',
@@ -245,7 +247,7 @@ function mayRepeat({ flags, name, subcommands }: CommandEntry, isKnown: boolean)
 
 /** Makes the connection the client's, without any login of the proxy, and notes how far that is believed. */
 function introduce(ctx: NodeContext, wish: Attachment, link: ProxyLink): void {
-  const { user, password, addr, names } = wish
+  const { user, password, addr, laddr = '', names } = wish
   const { client, host, now, server } = ctx
   if (user !== '' || password !== '') logInBy(ctx, Args.of('PROXY', password), user || 'default', 1)
   const isBelieved = mayRun(ctx, 'proxy')
@@ -253,7 +255,8 @@ function introduce(ctx: NodeContext, wish: Attachment, link: ProxyLink): void {
   const mayVouch = isBelieved && mayRun(ctx, 'acl|setuser')
   client.everAuthenticated = false
   logOut(client, host.users)
-  if (isBelieved && /^[\d[/][!-~]{0,200}:\d+$/.test(addr)) client.addr = addr
+  if (isBelieved && ADDRESS.test(addr)) client.addr = addr
+  if (isBelieved && ADDRESS.test(laddr)) client.shownLaddr = laddr
   const field = server.store.text('tls-auth-clients-user')
   if (mayVouch && field !== 'off') logInByCertificate(client, host.users, names[field] ?? [], now)
   link.isBelieved = isBelieved

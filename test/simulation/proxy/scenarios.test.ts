@@ -289,3 +289,16 @@ test('the judge notices replicas that pass over the records', { tags: 'release' 
   }
   expect(await breaks(plans, ['exactly once'], { created })).toBe(true)
 })
+
+test('CLIENT KILL in a failover finds the connections that return later, and LADDR is that of the URL', () => {
+  const { connect, proxy, servers, world } = start('receipt', ['user u on >pw ~* +@all'])
+  const [admin, other] = [connect(), connect()]
+  const users = [0, 1, 2].map(() => connect('AUTH u pw'))
+  servers[0].kill()
+  world.run(20)
+  expect(admin.ask('CLIENT KILL USER u')).toBe(':3')
+  expect(admin.ask('CLIENT INFO')).toContain(` laddr=${proxy.host}:6379 `)
+  expect(admin.ask(`CLIENT KILL LADDR ${proxy.host}:6379`)).toBe(':1')
+  world.run(200)
+  expect([other, ...users].map(({ isClosed }) => isClosed)).toEqual([true, true, true, true])
+})
