@@ -2,8 +2,7 @@
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
-import type { Gate } from './gate.ts'
-import type { ClientOrigin } from './hub.ts'
+import type { ClientOrigin, GuestGate } from './hub.ts'
 import type { Notices, Notified } from './notices.ts'
 import type { Common } from './shard.ts'
 
@@ -13,7 +12,7 @@ export interface Guest extends ConnectionEvents, Notified {
   readonly notices: Notices
   readonly bufferedBytes: number
   /** Set while the proxy stops. */
-  gate: Gate | null
+  gate: GuestGate | null
   /** It awaits no reply, and is neither within a request nor after MULTI or WATCH. */
   readonly isAtRest: boolean
   /** Its replies cannot be matched with its requests. */

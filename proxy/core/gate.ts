@@ -9,6 +9,7 @@ import { withView } from '../../shared/bytes/view.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Guest } from './backend.ts'
 import { WINDOW } from './flow.ts'
+import type { GuestGate } from './hub.ts'
 
 /** Workers send a pop by itself, so only the first request of a read is looked at. */
 const POP = /^\*\d+\r\n\$\d+\r\n(B?([LRS]POP|[LZ]MPOP|ZPOPM(IN|AX)|RPOPLPUSH|[LZ]MOVEM?)|XREADGROUP)\r\n/i
@@ -27,7 +28,7 @@ const LINGER_MS = 100
 /** A connection that is not at rest, and has sent nothing for this long, will not be at rest soon. */
 const STUCK_MS = 200
 
-export class Gate {
+export class Gate implements GuestGate {
   /** Pops that do not block are kept back too. */
   stopsAllPops = false
   /** It closes as soon as it is at rest. */

@@ -58,12 +58,19 @@ export interface Relay {
   left(ending: Ending): void
 }
 
+/** What a client's connection tells its `Gate`. */
+export interface GuestGate {
+  takes(chunk: Uint8Array, n: number): boolean
+  closes(): boolean
+  drained(): void
+}
+
 export function endClient(
   proxy: Pick<Hub<never>, 'ports' | 'stats' | 'warn'>,
   client: Transport,
   { addr }: ClientOrigin,
   { error, reason, trouble }: Ending,
-  gate: { drained(): void } | null,
+  gate: GuestGate | null,
 ): void {
   if (error !== undefined)
     client.send(latin1Bytes(`-${error.replace(/[\r\n]/g, ' ')}\r\n`), 0, error.length + 3)

@@ -8,8 +8,7 @@ import type { Args } from '../../shared/resp/args.ts'
 import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { ClientState } from './client-state.ts'
 import { Flow, type Peer, WINDOW } from './flow.ts'
-import type { Gate } from './gate.ts'
-import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
+import { type ClientOrigin, endClient, type GuestGate, type Hub, type Relay } from './hub.ts'
 import { type Notable, timeoutMsOf } from './notable.ts'
 import { Notices } from './notices.ts'
 import { Outcomes } from './outcomes.ts'
@@ -37,7 +36,7 @@ export abstract class SessionFront implements ConnectionEvents {
   readonly suspects: Suspects
   readonly flow: Flow
   readonly notices: Notices
-  gate: Gate | null = null
+  gate: GuestGate | null = null
   protected readonly hub: Hub<SessionFront>
   protected readonly client: Peer
   /** In front of a cluster, this is the same object as `client`: the leg. */

@@ -7,8 +7,7 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
-import type { Gate } from '../gate.ts'
-import { type ClientOrigin, type Ending, endClient } from '../hub.ts'
+import { type ClientOrigin, type Ending, endClient, type GuestGate } from '../hub.ts'
 import { Notices } from '../notices.ts'
 import { INVALIDATE_ALL } from '../session.ts'
 import type { CloseReason } from '../stats.ts'
@@ -41,7 +40,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   readonly notices: Notices
   readonly isOpaque = false
   caching: Args | null = null
-  gate: Gate | null = null
+  gate: GuestGate | null = null
   isClosed = false
   private readonly router: Router
   private readonly client: Accepted
