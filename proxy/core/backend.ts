@@ -1,18 +1,25 @@
 /** What stands behind a proxy: a primary with its sentinels, or the shards of a cluster. */
-import type { Accepted } from '../../shared/ports/network.ts'
+import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
-import type { ClientOrigin } from './hub.ts'
-import type { Notices } from './notices.ts'
+import type { ClientOrigin, GuestGate } from './hub.ts'
+import type { Notices, Notified } from './notices.ts'
 import type { Common } from './shard.ts'
 
 /** The connection of one client. */
-export interface Guest {
+export interface Guest extends ConnectionEvents, Notified {
   readonly flow: Holder
   readonly notices: Notices
   readonly bufferedBytes: number
+  /** Set while the proxy stops. */
+  gate: GuestGate | null
+  /** It awaits no reply, and is neither within a request nor after MULTI or WATCH. */
+  readonly isAtRest: boolean
+  /** Its replies cannot be matched with its requests. */
+  readonly isOpaque: boolean
+  readonly isClosed: boolean
   refused(error: string): void
-  /** Takes no more requests, and closes when those in flight are answered. */
+  /** Takes no more requests, and closes when those in flight are answered. Its gate ends the socket. */
   drain(): void
   /** The proxy is over its budget. */
   evict(): void
@@ -29,11 +36,11 @@ export interface Backend {
   readonly isKnown: boolean
   /** The sentinels, or the nodes of the cluster, that answer. */
   readonly connected: number
-  /** A primary has still to hear of requests that clients have given up on. */
+  /** A primary has still to hear of sessions that have ended. */
   readonly isOwing: boolean
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
-  accept(client: Accepted, origin: ClientOrigin): void
+  accept(client: Accepted, origin: ClientOrigin): Guest
   /** Tells the deployment at once if the proxy's state has changed. */
   reportChange(): void
   /** Ten times a second; every tenth `isReview`. */
@@ -42,7 +49,6 @@ export interface Backend {
 
 /** What a backend needs of its proxy. */
 export interface Host extends Common {
-  readonly isDraining: boolean
   report(): ProxyReport
   details(): ProxyDetails
 }

@@ -13,7 +13,7 @@ import type { CloseReason, Stats } from './stats.ts'
 import type { Trunks } from './trunks.ts'
 
 /** Where a client connects from, and what its TLS certificate says. The servers are told this. */
-export interface ClientOrigin extends Pick<Attachment, 'addr' | 'isRemote' | 'lacksCertificate'> {
+export interface ClientOrigin extends Pick<Attachment, 'addr' | 'laddr' | 'isRemote' | 'lacksCertificate'> {
   readonly names: Abandonment['names']
   /** Monotonic ms. */
   readonly openedAt: number
@@ -66,15 +66,24 @@ export interface Relay {
   left(ending: Ending): void
 }
 
+/** What a client's connection tells its `Gate`. */
+export interface GuestGate {
+  takes(chunk: Uint8Array, n: number): boolean
+  closes(): boolean
+  drained(): void
+}
+
 export function endClient(
   proxy: Pick<Hub<never>, 'ports' | 'stats' | 'warn'>,
   client: Transport,
   { addr }: ClientOrigin,
   { error, reason, trouble }: Ending,
+  gate: GuestGate | null,
 ): void {
   if (error !== undefined)
     client.send(latin1Bytes(`-${error.replace(/[\r\n]/g, ' ')}\r\n`), 0, error.length + 3)
-  client.end()
+  if (gate !== null && reason === 'drain') gate.drained()
+  else client.end()
   proxy.stats.closed[reason]++
   proxy.ports.log.verbose(`Closed ${addr}: ${reason}`)
   if (!/^(client|server|drain)$/.test(reason)) proxy.warn(`Closing connections (${reason}) after: ${trouble}`)

@@ -8,8 +8,8 @@ import type { Args } from '../../shared/resp/args.ts'
 import { SECRET_CHARS } from '../../shared/resp/proxy-protocol.ts'
 import { ClientState } from './client-state.ts'
 import { Flow, type Peer, WINDOW } from './flow.ts'
-import { type ClientOrigin, endClient, type Hub, type Relay } from './hub.ts'
-import { timeoutMsOf } from './notable.ts'
+import { type ClientOrigin, endClient, type GuestGate, type Hub, type Relay } from './hub.ts'
+import { type Notable, timeoutMsOf } from './notable.ts'
 import { Notices } from './notices.ts'
 import { Outcomes } from './outcomes.ts'
 import { Patience } from './patience.ts'
@@ -38,6 +38,7 @@ export abstract class SessionFront implements ConnectionEvents {
   readonly flow: Flow
   readonly notices: Notices
   readonly patience: Patience
+  gate: GuestGate | null = null
   protected readonly hub: Hub<SessionFront>
   protected readonly client: Peer
   /** In front of a cluster, this is the same object as `client`: the leg. */
@@ -94,6 +95,12 @@ export abstract class SessionFront implements ConnectionEvents {
     return this.wasLive && (state.subscribed > 0 || state.scripts.size > 0 || follows)
   }
 
+  /** Whether it has waited for this server with a CLIENT KILL, which must find the others there. */
+  get goesLast(): boolean {
+    const kills = ({ name, words }: Notable): boolean => name === 'CLIENT' && /^kill$/i.test(words[1] ?? '')
+    return this.outcomes.attempt > 1 && this.requests.notables.values().some(kills)
+  }
+
   get awaitsReply(): boolean {
     return this.requests.count > this.requests.answered
   }
@@ -125,6 +132,20 @@ export abstract class SessionFront implements ConnectionEvents {
     return this.state.listens
   }
 
+  /** See `Guest` for these three. */
+  get isAtRest(): boolean {
+    const { isSentWhole, multi, unsentBytes } = this.requests
+    return !this.awaitsReply && isSentWhole && unsentBytes === 0 && multi === 0 && !this.state.isWatching
+  }
+
+  get isOpaque(): boolean {
+    return this.requests.count >= this.requests.opaqueFrom
+  }
+
+  get isClosed(): boolean {
+    return this.phase === 'closed'
+  }
+
   get isInMulti(): boolean {
     return this.requests.multi > 0 && this.phase !== 'closed'
   }
@@ -147,7 +168,7 @@ export abstract class SessionFront implements ConnectionEvents {
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {
-    if (this.ending !== null) return
+    if (this.ending !== null || this.gate?.takes(chunk, n)) return
     const { count } = this.requests
     this.patience.heard()
     this.requests.add(chunk, n)
@@ -176,7 +197,7 @@ export abstract class SessionFront implements ConnectionEvents {
     const { flow, outcomes, requests } = this
     const upstream = this.phase === 'live' ? this.upstream : null
     this.isFlushDue = false
-    if (this.phase === 'closed') return
+    if (this.phase === 'closed' || this.gate?.closes()) return
     if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
     if (outcomes.waitsInVain) return this.close('unknown-outcome')
     this.restoration.noteBlocking()
@@ -291,7 +312,7 @@ export abstract class SessionFront implements ConnectionEvents {
     if (this.wasRecorded) hub.departed.add(this.secret, !this.mayHaveEntry)
     this.enter('closed')
     const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
-    if (this.relay === null) endClient(hub, client, this.origin, ending)
+    if (this.relay === null) endClient(hub, client, this.origin, ending, this.gate)
     else this.relay.left(ending)
   }
 }
