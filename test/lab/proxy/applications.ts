@@ -1,5 +1,5 @@
 /*
- * Applications that have only URLs, and the timeouts of docs/applications.md. Each submits numbered jobs
+ * Applications that have only URLs, and timeouts that outlast a failover. Each submits numbered jobs
  * through one proxy and runs them through the other: a plain client with INCR and RPUSH, and with BLPOP.
  * A message, a read or a step of a scan also counts as a job. The journal has these lines:
  *
