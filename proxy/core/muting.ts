@@ -1,6 +1,6 @@
 /**
- * CLIENT REPLY OFF and SKIP. A server that obeyed them would leave the proxy unable to tell which requests have
- * run. So the server gets CLIENT REPLY ON in their place, and the proxy drops the replies.
+ * CLIENT REPLY OFF and SKIP. A server that obeyed them would leave the proxy unable to tell which requests
+ * have run. So the server gets CLIENT REPLY ON in their place, and the proxy drops the replies.
  */
 import type { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1, writeLatin1 } from '../../shared/bytes/text.ts'
@@ -11,7 +11,8 @@ const TAIL_BYTES = '$4\r\nSKIP\r\n'.length
 const TAIL = /(\$[34]\r\n)?(OFF|SKIP)\r?\n$/i
 
 /**
- * Rewrites such a request, which ends at `end`, in place; a server passes over the blank line that fills it up.
+ * Rewrites such a request, which ends at `end`, in place; a server passes over the blank line that fills it
+ * up.
  * @param from the first byte that is not sent yet
  */
 export function keepRepliesOn({ buf }: ByteQueue, from: number, end: number): boolean {

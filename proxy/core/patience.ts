@@ -1,6 +1,6 @@
 /**
- * How long a client has waited for a reply, and what follows from that. A client whose timeout ends closes its
- * connection, and many libraries then send the request again (docs/internals/resends.md).
+ * How long a client has waited for a reply, and what follows from that. A client whose timeout ends closes
+ * its connection, and many libraries then send the request again (docs/internals/resends.md).
  */
 import { PATIENCE_MS } from '../../shared/resp/proxy-resends.ts'
 

@@ -269,7 +269,9 @@ export abstract class SessionFront implements ConnectionEvents {
     this.close('client')
   }
 
-  /** The client will get no replies to the requests that may have run. The primary keeps them for a resend. */
+  /**
+   * The client will get no replies to the requests that may have run. The primary keeps them for a resend.
+   */
   private reportDoubts(): void {
     const { hub, origin, outcomes, requests, secret } = this
     const { answered, opaqueFrom, sent } = requests

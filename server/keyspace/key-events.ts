@@ -62,7 +62,10 @@ export interface KeyWatch {
 /** Keyspace notifications. */
 export interface KeyNotices {
   wants(cls: EventClass): boolean
-  /** Before a change. If it returns true, the log has that in one transaction with its notifications, until `commit`. */
+  /**
+   * Before a change. If it returns true, the log has that in one transaction with its notifications, until
+   * `commit`.
+   */
   begin(): boolean
   commit(): void
   publish(event: string, db: number, key: Uint8Array): void

@@ -124,7 +124,9 @@ export function addItem(
   buf.view.setUint32(at + 24, size)
 }
 
-/** Adds an item for the one before. To a reader of 0.7.0 it is the end of an unknown session, with one reply. */
+/**
+ * Adds an item for the one before. To a reader of 0.7.0 it is the end of an unknown session, with one reply.
+ */
 export function addFingerprints(to: ByteQueue, offset: number, fingerprints: readonly number[]): void {
   const size = 4 * fingerprints.length
   addItem(to, FINGERPRINTS_ID, offset, FINGERPRINTS, 0, 2 + size)

@@ -106,8 +106,8 @@ class ServedTrunk implements ConnectionEvents {
   }
 
   /**
-   * After a silence, which may have been this server's own pause, the trunk is read to its end before anything
-   * runs. A request whose client has given up meanwhile is followed by its cancellation.
+   * After a silence, which may have been this server's own pause, the trunk is read to its end before
+   * anything runs. A request whose client has given up meanwhile is followed by its cancellation.
    */
   private gather(chunks: number, rounds: number): void {
     const { gathered } = this

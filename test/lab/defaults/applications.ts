@@ -1,7 +1,7 @@
 /*
  * Applications that have no setting but the URL. Eight threads of each submit numbered jobs until the file
- * `STOP` exists, and without a pause while `HURRY` does. With a plain client, an odd job is an INCR, and an even
- * one a RPUSH. The journal has the lines `accepted <job> <reply>`, `error <job> <text>` and `ran <job>`.
+ * `STOP` exists, and without a pause while `HURRY` does. With a plain client, an odd job is an INCR, and an
+ * even one a RPUSH. The journal has the lines `accepted <job> <reply>`, `error <job> <text>` and `ran <job>`.
  */
 import type { ChildProcess } from 'node:child_process'
 import { openSync, readFileSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,6 @@
-/* In a sandbox: three hosts with the files of `holdfast init`, HAProxy before their proxies, and the faults. */
+/*
+ * In a sandbox: three hosts with the files of `holdfast init`, HAProxy before their proxies, and the faults.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Redis } from 'ioredis'

@@ -63,6 +63,7 @@ test('settings and the ID are as before', () => {
       'NO-EVICT ON',
       'NO-TOUCH ON',
       'QUORUM OFF',
+      'REPLY ON',
       'SETINFO LIB-NAME l',
       'SETNAME b',
       'CAPA y',

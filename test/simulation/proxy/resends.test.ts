@@ -1,4 +1,7 @@
-/* Clients that time out, and send their requests again or do not. The rules are in test/rules/areas/resends.ts. */
+/*
+ * Clients that time out, and send their requests again or do not. The rules are in
+ * test/rules/areas/resends.ts.
+ */
 import { expect, test } from 'vitest'
 import { VirtualClient } from '../world/client.ts'
 import { ProxyMachine } from '../world/proxy-machine.ts'

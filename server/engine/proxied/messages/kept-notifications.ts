@@ -1,7 +1,8 @@
 /**
- * Keyspace notifications for the subscribers behind proxies. While one of them listens, each notification is a
- * numbered message of the log, in one transaction with its change. So the next primary has exactly those of the
- * changes that it has. The metadata says that they are kept, so that it goes on before the subscribers are back.
+ * Keyspace notifications for the subscribers behind proxies. While one of them listens, each notification is
+ * a numbered message of the log, in one transaction with its change. So the next primary has exactly those of
+ * the changes that it has. The metadata says that they are kept, so that it goes on before the subscribers
+ * are back.
  */
 import { Args } from '../../../../shared/resp/args.ts'
 import { NOTIFY } from '../../../log/message-log.ts'

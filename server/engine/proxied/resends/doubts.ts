@@ -7,7 +7,9 @@ import type { Server } from '../../server.ts'
 
 /** A proxy acknowledges the replies of a quiet session sooner. */
 const QUIET_MS = 300
-/** A proxy that has not spoken for its session by then is taken for dead. A timeout may end after a second. */
+/**
+ * A proxy that has not spoken for its session by then is taken for dead. A timeout may end after a second.
+ */
 const AWAITED_MS = 800
 /** No client resends later. A connection that was cut off stays open for much longer. */
 const QUIET_MAX_MS = 60_000

@@ -1,6 +1,7 @@
 /**
- * A short hash of a write and of who sent it, which the trailer has. Unlike a digest, it is made for every write
- * that must not run twice, so it is cheap, and proves nothing: a match only delays or refuses a request.
+ * A short hash of a write and of who sent it, which the trailer has. Unlike a digest, it is made for every
+ * write that must not run twice, so it is cheap, and proves nothing: a match only delays or refuses a
+ * request.
  */
 
 import { murmur32 } from '../../../../shared/bytes/murmur.ts'

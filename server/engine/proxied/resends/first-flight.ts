@@ -1,6 +1,6 @@
 /**
- * The requests of a connection that may be resends: those that it sends before it has seen a reply about data.
- * Some libraries resend on any connection of their pool, so theirs never ends.
+ * The requests of a connection that may be resends: those that it sends before it has seen a reply about
+ * data. Some libraries resend on any connection of their pool, so theirs never ends.
  */
 import { type Client, clientState, type Queued } from '../../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../../shared/command/entry.ts'

@@ -1,6 +1,6 @@
 /**
- * What a request gets that equals an abandoned one. It may be no resend, so a recorded reply has to be true of
- * it too: as if the abandoned request had never run, and this one had in its place.
+ * What a request gets that equals an abandoned one. It may be no resend, so a recorded reply has to be true
+ * of it too: as if the abandoned request had never run, and this one had in its place.
  */
 import { viewedBuffer } from '../../../../shared/bytes/view.ts'
 import type { Queued } from '../../../../shared/client/client.ts'
@@ -12,7 +12,7 @@ import { unwrapOptional } from '../../../log/optional-commands.ts'
 import type { ServerContext } from '../../context.ts'
 import { MAY_LOG } from '../recorder.ts'
 
-const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/))
+const setOf = (names: string): ReadonlySet<string> => new Set(names.match(/[^ \n]+/g))
 
 const EXPIRES = 'expire pexpire expireat pexpireat persist'
 /** Their effects last through others of their kind, in any order. */
@@ -46,7 +46,9 @@ export function mindsRepetition(entry: CommandEntry, args: Args): boolean {
   return (flags & MAY_LOG) !== 0 && (name === 'setnx' || !isIdempotent({ entry, args }))
 }
 
-/** Whether a request has to be refused if nobody knows whether it is a resend. Another pop loses nothing more. */
+/**
+ * Whether a request has to be refused if nobody knows whether it is a resend. Another pop loses nothing more.
+ */
 export function isRisky(requests: readonly Queued[]): boolean {
   return requests.some(
     each => (each.entry.flags & MAY_LOG) !== 0 && !isIdempotent(each) && !TAKES.has(each.entry.name),
