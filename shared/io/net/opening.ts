@@ -9,7 +9,7 @@ import { LINK_ANSWER, LINK_QUESTION } from '../tls/link-key.ts'
 import { descriptorOf } from './socket-handle.ts'
 
 /** The type of a TLS record with a handshake. No request of RESP begins with it. */
-const HANDSHAKE = 0x16
+export const HANDSHAKE = 0x16
 /** Without our event loop, a silent socket is looked at ever less often, up to this pause. */
 const PAUSE_MAX_MS = 128
 

@@ -1,10 +1,12 @@
 /** The TLS handshake with one client, on any thread. */
 import type { Socket } from 'node:net'
 import type { SecureContext, TLSSocket, TlsOptions } from 'node:tls'
+import { peek } from '../libc.ts'
 import { formatAddress } from '../net/bind-address.ts'
 import { failureOf } from '../net/dial.ts'
+import { HANDSHAKE } from '../net/opening.ts'
 import { Pace } from '../net/pace.ts'
-import { handleOf } from '../net/socket-handle.ts'
+import { descriptorOf, handleOf } from '../net/socket-handle.ts'
 
 export interface HandshakeTerms {
   /** A value of `tls-auth-clients`. */
@@ -55,6 +57,17 @@ function putOffEndings(): void {
   awaited.clear()
 }
 
+/**
+ * Whether the client has sent a hello and left. While a process stalls, the system accepts connections for
+ * it, and its peers give up one after the other. `raw` has read the first bytes.
+ */
+function isAbandoned(raw: Socket): boolean {
+  if (peek(descriptorOf(raw), Buffer.alloc(1)) !== 0) return false
+  const opening: Buffer = raw.read()
+  raw.unshift(opening)
+  return opening[0] === HANDSHAKE
+}
+
 /** Returns a function that makes the handshake fail, if it has not ended. */
 export function shakeHands(
   raw: Socket,
@@ -92,6 +105,7 @@ export function shakeHands(
   }
   const answer = (): void => {
     if (raw.destroyed) return
+    if (isAbandoned(raw)) return fail('closed before its TLS handshake was answered', true)
     // It begins with the bytes that `raw` has read.
     const socket = new (process.getBuiltinModule('node:tls').TLSSocket)(raw, {
       isServer: true,

@@ -72,3 +72,22 @@ test('handshakes whose last messages arrive together end in several rounds', asy
   for (const client of clients) expect(await text(client.end('echo'))).toBe('echo')
   listener.close()
 })
+
+test('the hello of a client that has given up is not answered, and is no warning', async () => {
+  const accepted = Promise.withResolvers<Socket>()
+  const listener = await listen({ host: '127.0.0.1', port: 0 }, 1, accepted.resolve)
+  const [socket, other] = duplexPair()
+  const client = connectTls({ socket })
+  const [hello] = await once(other, 'data')
+  const wire = connect((listener.address() as AddressInfo).port, '127.0.0.1').end(hello)
+  await once(wire, 'finish')
+  const certificates = new Certificates()
+  const context = createSecureContext(certificates.shown('server'))
+  certificates.remove()
+  const { promise, resolve } = Promise.withResolvers()
+  const outcomes = { secured: resolve, failed: resolve }
+  shakeHands(await accepted.promise, context, { authentication: 'no', seconds: 600 }, outcomes)
+  expect([await promise, await text(wire)]).toEqual([expect.objectContaining({ level: 'verbose' }), ''])
+  client.destroy()
+  listener.close()
+})
