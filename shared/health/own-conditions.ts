@@ -391,7 +391,7 @@ const OF_A_SENTINEL = {
   tilt: {
     severity: 'warning',
     cause: 'A sentinel is in TILT',
-    remedy: 'It acts again 30 s after its clock or its machine has last stalled.',
+    remedy: 'It acts again 2.5 s after its machine has last stalled, or 30 s without quorum writes.',
     alert: 'HoldfastSentinelTilt',
   },
 } as const satisfies Record<string, Row>

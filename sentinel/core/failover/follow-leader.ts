@@ -1,5 +1,5 @@
 /*
- * When too few sentinels are left to elect one of them, the members of a sync set elect a leader by
+ * When the sentinels cannot elect one of them in time, the members of a sync set elect a leader by
  * themselves (server/quorum/self-nomination.ts). A sentinel then names that leader without an election: it
  * commands no server, and only passes on what a majority of the servers has decided.
  *
@@ -9,9 +9,12 @@
 import type { Step } from '../context.ts'
 import { queueReconfScript } from '../scripts.ts'
 import { votesNeeded } from '../state.ts'
-import { rivalLeader } from '../sync-set.ts'
+import { electionMs, rivalLeader } from '../sync-set.ts'
 import type { Master } from '../types.ts'
 import { switchMaster } from './switch.ts'
+
+/** Peers that agree with us have this long to name the leader by a failover, ms. */
+const FAILOVER_MS = 4000
 
 export function followLeader(step: Step, master: Master): void {
   const { now, state } = step
@@ -19,9 +22,11 @@ export function followLeader(step: Step, master: Master): void {
   if (!primary.sdown || (failoverState !== 'none' && failoverState !== 'wait_start')) return
   const leader = rivalLeader(master, now)
   if (leader === null || leader === primary) return
-  const answering = 1 + [...master.sentinels.values()].filter(peer => !peer.sdown).length
+  // A peer in TILT answers, but does not agree that the primary is down.
+  const agreeing = 1 + [...master.sentinels.values()].filter(peer => peer.masterDown && !peer.sdown).length
   // When a partition ends, we may see the leader before the peers that have promoted it.
-  if (answering >= votesNeeded(master) || now - leader.roleReportedTime < state.periods.ping) return
+  const patience = agreeing < votesNeeded(master) ? state.periods.ping : FAILOVER_MS + electionMs(master)
+  if (now - leader.roleReportedTime < patience) return
   master.configEpoch = ++state.currentEpoch
   master.configIsOurs = false
   step.persist()

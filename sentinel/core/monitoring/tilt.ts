@@ -4,11 +4,13 @@
  * the sentinel only observes, replies down=0, and starts nothing, though it still votes.
  *
  * Redis compares wall-clock times, so a change of the clock also causes TILT; with a monotonic clock only
- * real stalls do.
+ * real stalls do. And where every primary has a sync set, a wrong decision cannot cost a write, so TILT ends
+ * as soon as what we know is current again.
  */
 import type { Step } from '../context.ts'
 import { TICK_PERIOD_MS } from '../events.ts'
 import { allInstances } from '../state.ts'
+import { generationOf } from '../sync-set.ts'
 
 /** A tick that is later than this is a stall, not jitter. */
 const STALL_MS = 100
@@ -27,10 +29,16 @@ export function checkTime(step: Step, skippedMs: number): void {
     state.tilt = true
     state.tiltSince = now
     step.event('warning', '+tilt', null, null, '#tilt mode entered')
-  } else if (state.tilt && now - state.tiltSince >= state.periods.tiltPeriod) {
+  } else if (state.tilt && hasRecovered(step)) {
     state.tilt = false
     step.event('warning', '-tilt', null, null, '#tilt mode exited')
   }
+}
+
+function hasRecovered({ now, state }: Step): boolean {
+  const { publish, tiltPeriod } = state.periods
+  const isSafe = state.masters.size > 0 && state.masters.values().every(master => generationOf(master) > 0)
+  return now - state.tiltSince >= (isSafe ? Math.min(tiltPeriod, publish + HELLO_SLACK_MS) : tiltPeriod)
 }
 
 /** Nobody was asked anything between the reading of the configuration and the start. */

@@ -310,7 +310,7 @@ groups:
           component: "sentinel"
         annotations:
           summary: "A sentinel is in TILT: {{ $labels.instance }} of {{ $labels.job }}"
-          description: "It acts again 30 s after its clock or its machine has last stalled."
+          description: "It acts again 2.5 s after its machine has last stalled, or 30 s without quorum writes."
           runbook_url: "docs/runbook.md#holdfastsentineltilt"
       - alert: "HoldfastHostDown"
         expr: "avg by (namespace, job, master_name, code) (holdfast_deployment_condition{code=\"host-down\"}) >= 0.5"
