@@ -12,7 +12,8 @@ import { type Damage, STARTED_DAMAGED } from './damage.ts'
  *
  * Any server with the role of primary may append to its log, even if it is unconfirmed or fenced: a new
  * leader is confirmed, and an empty server is founded, by what it appends.
- * - `append`: a change of data or metadata. It needs whole data, and waits for every pause.
+ * - `append`: a change of data or metadata. It needs whole data, and waits for every pause, and for a lease
+ *   that has lapsed.
  * - `append-setting`: a user, a directive or a script. An operator's CLIENT PAUSE does not delay it.
  * - `append-note`: something that changes no data. It waits only while other servers compare offsets.
  * - `append-admitted`: a keepalive, or a part of a request that is running. It waits for no pause.
@@ -31,6 +32,8 @@ interface Mandate {
   isElected(): boolean
   /** Whether it may serve at this very moment: its lease has not run out, and nothing else holds requests. */
   isConfirmed(): boolean
+  /** Whether it has had a lease in its epoch, and has none at this very moment. */
+  hasLapsed(): boolean
   /** Why it is not elected or not confirmed. */
   doubt(): string
 }
@@ -44,7 +47,12 @@ interface Server {
 }
 
 const NOT_SET_UP = 'this server is not set up yet'
-const NO_MANDATE: Mandate = { isElected: () => false, isConfirmed: () => false, doubt: () => NOT_SET_UP }
+const NO_MANDATE: Mandate = {
+  isElected: () => false,
+  isConfirmed: () => false,
+  hasLapsed: () => false,
+  doubt: () => NOT_SET_UP,
+}
 const NOT_ADMITTED = (): string => NOT_SET_UP
 
 /**
@@ -69,7 +77,7 @@ export class Authority {
    * For a server that holds only a private copy of some keys, and has neither a sync set nor a deployment.
    */
   standAlone(): void {
-    this.mandate = { isElected: () => true, isConfirmed: () => true, doubt: () => '' }
+    this.mandate = { ...NO_MANDATE, isElected: () => true, isConfirmed: () => true }
     this.exclusion = () => null
   }
 
@@ -107,6 +115,14 @@ export class Authority {
     return !keyspace.state.isReplica && !loading && !damage.withholdsData && this.mandate.isElected()
   }
 
+  /**
+   * Whether this leader's lease has run out, as after a freeze. If it has been replaced meanwhile, one more
+   * byte in its log would cost it a full sync.
+   */
+  get hasLapsed(): boolean {
+    return this.mandate.hasLapsed()
+  }
+
   may(act: Act): boolean {
     const { damage, keyspace, loading, pauses } = this.server
     const { isReplica } = keyspace.state
@@ -116,7 +132,7 @@ export class Authority {
     if ((act === 'write' || act === 'mark') && this.state !== 'primary') return false
     if (act === 'append-setting') return !pauses.holdsSettings
     if (act === 'append-note' || act === 'mark') return !pauses.holdsOffset
-    return act === 'append-admitted' || (pauses.until === 0 && !damage.withholdsData)
+    return act === 'append-admitted' || (pauses.until === 0 && !damage.withholdsData && !this.hasLapsed)
   }
 
   /**

@@ -158,9 +158,9 @@ export class ServerHost implements CommandHost {
   }
 
   private omitsHello(): boolean {
-    const { confirmation, inCluster, keyspace, pauses, replicationLog, settings } = this.server
+    const { authority, confirmation, inCluster, keyspace, pauses, replicationLog, settings } = this.server
     // Hellos pass a pause, in which the offset must not move for them.
-    if (pauses.until > 0) return true
+    if (pauses.until > 0 || authority.hasLapsed) return true
     if (inCluster || !confirmation.commit.isEnforced) return false
     return this.idleHellos.omits(replicationLog, keyspace.state.steadyNow, settings.replTimeoutSeconds)
   }

@@ -57,7 +57,8 @@ export class Upkeep {
   /** Begins a new expire cycle; called every 1000 / hz ms, in a turn. */
   tick(): void {
     if (this.expiring) this.finish(true)
-    this.expiring = this.server.debug.activeExpire && !mayBeReplaced(this.server)
+    const { authority, debug } = this.server
+    this.expiring = debug.activeExpire && !authority.hasLapsed && !mayBeReplaced(this.server)
     this.spentUs = 0
     const { arena, state } = this.server.keyspace
     if (Math.abs(state.now - this.trimmedAt) < TRIM_MS) return

@@ -216,8 +216,8 @@ export class Primary {
 
   /** Adds a keepalive to the stream, without selecting a database. */
   private toStream(bytes: Uint8Array): void {
-    const { replicationLog } = this.wiring.server
-    if (this.peers.size === 0 || !this.wiring.server.authority.may('append-admitted')) return
+    const { authority, replicationLog } = this.wiring.server
+    if (this.peers.size === 0 || !authority.may('append-admitted') || authority.hasLapsed) return
     replicationLog.appendInert(bytes)
     this.wiring.wake()
   }

@@ -1,5 +1,6 @@
 /* The host of the primary and two of the three sentinels dies. */
 import { expect, test } from 'vitest'
+import { DEFAULT_PERIODS } from '../../../sentinel/core/periods.ts'
 import { illness } from '../checkers/health.ts'
 import { DOWN_AFTER_MS, start } from '../proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -40,6 +41,51 @@ test('the last sentinel names the leader that the servers have elected', () => {
   world.run(3000)
   expect([illness(deployment), deployment.primaries]).toEqual([null, [leader]])
   for (const sentinel of deployment.sentinels) expect(named(world, sentinel)).toContain(leader.host)
+})
+
+/** Returns the reply to a write at the URL, `ms` after the primary has died. */
+function replyAfter({ connect, servers, world }: ReturnType<typeof start>, ms: number) {
+  const client = connect('SET k 1')
+  servers[0].losePower()
+  client.send('INCR k')
+  world.run(ms)
+  return client.replies.at(-1)
+}
+
+test('sentinels that have stalled act again within seconds', () => {
+  const it = start()
+  for (const sentinel of it.deployment.sentinels) {
+    sentinel.state.periods.tiltPeriod = DEFAULT_PERIODS.tiltPeriod
+    sentinel.pause(3000)
+  }
+  it.world.run(3100)
+  expect(it.deployment.sentinels.map(({ state }) => state.tilt)).toEqual([true, true, true])
+  expect(replyAfter(it, 3000)).toBe(':2')
+})
+
+test('a sentinel names the leader although its peers answer, if they are in TILT', () => {
+  const it = start()
+  for (const { state } of it.deployment.sentinels.slice(1)) state.periods.tiltTrigger = 0
+  expect(replyAfter(it, 3500)).toBe(':2')
+})
+
+test('the sentinels name the leader although they agree, if none of them can be elected', () => {
+  const it = start()
+  for (const { state } of it.deployment.sentinels)
+    state.masters.get('m')!.failoverNotBefore = Number.POSITIVE_INFINITY
+  expect(replyAfter(it, 7000)).toBe(':2')
+})
+
+test('a primary that was frozen and replaced has logged nothing since, and continues its log', () => {
+  const { ask, connect, deployment, servers, world } = start('receipt', ['repl-ping-replica-period 1'])
+  const client = connect('SET kept 1', 'SET expires 1 PX 2000')
+  const since = world.trace.length
+  servers[0].pause(5000)
+  client.close()
+  world.run(7000)
+  expect([illness(deployment), deployment.primaries.includes(servers[0])]).toEqual([null, false])
+  expect(world.trace.slice(since).filter(line => line.includes('Full resync'))).toEqual([])
+  expect(ask('DBSIZE', servers[0])).toBe(':1')
 })
 
 test('a proxy follows the last sentinel, although that has missed a failover', () => {
