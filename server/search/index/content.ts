@@ -69,7 +69,7 @@ export function* contentOf(excerpt: Excerpt, store: Store): Generator<undefined,
       else if (value.is === 'numbers') value.numbers.push(numberIn(text, field))
       else {
         if (value.vectors.push(vectorIn(text, field, store)) > VECTORS_MAX)
-          throw unfit.vectors(field, VECTORS_MAX)
+          throw new SearchError(`A field may have at most ${VECTORS_MAX} vectors`)
         links += field.vector!.links
       }
       bytes += value.is === 'vectors' ? value.vectors[0]!.length : text.length + 1

@@ -9,7 +9,7 @@ import { ARENA_FULL } from '../../memory/reserve.ts'
 import type { Pieces } from '../../rdb/search/graph-field.ts'
 import { hasPassed } from '../../values/has-passed.ts'
 import { Budget, type HeldMemory } from '../aggregate/budget.ts'
-import { SearchError, UnfitValue } from '../error.ts'
+import { quoted, SearchError, UnfitValue } from '../error.ts'
 import { labelOf } from '../graphs/format.ts'
 import { Restoration } from '../graphs/restoration.ts'
 import { saveGraphs } from '../graphs/saving.ts'
@@ -29,6 +29,8 @@ const BUCKETS_PER_STEP = 16
 /** A command indexes a document of up to these sizes whole, and takes this many steps for a larger one. */
 const SMALL = { excerptBytes: 32 * 1024, entryBytes: 64 * 1024, vectors: 32 }
 const STEPS_IN_COMMAND = 256
+/** So many omitted keys are remembered. A scan finds the others again. */
+const OMITTED_MAX = 1000
 
 /** The values of directives. */
 export interface Settings {
@@ -89,6 +91,9 @@ export class Index {
   lastFailure: { readonly key: string; readonly error: string } | null = null
   /** The same by the number of the field. */
   readonly fieldFailures: Map<number, { count: number; key: string; error: string }> = new Map()
+  /** The documents that a limit of ours has kept out, each with the cause and `Source.due`. */
+  private readonly omitted = new Map<string, { readonly cause: string; readonly due: number }>()
+  private hasOmittedMore = false
   /** The fields before this one know all documents; -1 until the first scan has ended. */
   private completeFields = -1
   /** The latest expiry for which it has left something out. */
@@ -194,6 +199,7 @@ export class Index {
 
   /** It reads no key, so it may be called in the middle of a command. */
   remove(key: string): void {
+    this.omitted.delete(key)
     if (this.restoration?.defers(key)) return
     const { backlog } = this
     const id = this.store.documents.find(key)
@@ -236,7 +242,7 @@ export class Index {
       content = excerpt && (yield* contentOf(excerpt, this.store))
       if (content !== null && !arena.allows(content.footprint)) throw new SearchError(ARENA_FULL)
     } catch (error) {
-      content = this.fail(key, error)
+      content = this.fail(key, error, excerpt!.due)
     }
     if (content === null) return yield* revision.remove()
     // Once others begin to take the room that it may need, it no longer pauses.
@@ -246,25 +252,27 @@ export class Index {
   /** Null if the key makes no document. */
   private excerptAt(key: string): Excerpt | null {
     const { definition, source } = this
+    this.omitted.delete(key)
     try {
       if (!source.open(key, definition)) return null
       if (!this.surroundings.keyspace.arena.allows(key.length)) throw new SearchError(ARENA_FULL)
       return excerptOf(source, definition)
     } catch (error) {
-      return this.fail(key, error)
+      return this.fail(key, error, source.due)
     } finally {
       this.lapsed = Math.max(this.lapsed, source.lapsed)
     }
   }
 
-  private fail(key: string, error: unknown): null {
+  private fail(key: string, error: unknown, due: number): null {
     if (!(error instanceof SearchError)) throw error
     this.failures++
     this.lastFailure = { key, error: error.message }
     if (error instanceof UnfitValue) {
       const count = 1 + (this.fieldFailures.get(error.field)?.count ?? 0)
       this.fieldFailures.set(error.field, { count, ...this.lastFailure })
-    }
+    } else if (this.omitted.size < OMITTED_MAX) this.omitted.set(key, { cause: error.message, due })
+    else this.hasOmittedMore = true
     return null
   }
 
@@ -300,10 +308,32 @@ export class Index {
   }
 
   /**
+   * Prepares a query of the first `fields` fields.
+   * @throws SearchError if a document is omitted, since the query might match it
+   */
+  *catchUp(fields: number): Steps<void> {
+    yield* this.update(fields, WAITING)
+    for (const [key, { cause, due }] of [...this.omitted]) {
+      if (cause === ARENA_FULL || hasPassed(due, this.surroundings.keyspace.state.now)) {
+        this.refresh(key)
+        yield* this.awaitBacklog(WAITING)
+        yield* this.pause(WAITING)
+      }
+      if (this.omitted.has(key))
+        throw new SearchError(
+          `ERR The index lacks the document ${quoted(key)}, so no query is complete: ${cause}`,
+        )
+    }
+    if (!this.hasOmittedMore) return
+    this.scanAgain()
+    yield* this.catchUp(fields)
+  }
+
+  /**
    * Ends when the first `fields` fields agree with all keys, and nothing in the index has expired. A replica
    * keeps expired keys until its primary deletes them, and a primary until it finds them.
    */
-  *catchUp(fields: number, pause: Pause = WAITING): Steps<void> {
+  private *update(fields: number, pause: Pause): Steps<void> {
     const { keyspace } = this.surroundings
     // In a cluster, a query comes back after it has waited for other shards.
     this.checkAlive()
@@ -339,7 +369,7 @@ export class Index {
 
   /** For FT.INFO, which has no timeout: clients take any error of it for a missing index. */
   awaitRebuild(): Steps<void> {
-    return this.catchUp(this.isRebuilding ? 0 : -1, UNTIMED)
+    return this.update(this.isRebuilding ? 0 : -1, UNTIMED)
   }
 
   /** Scans again if the clock has been set back so far that what was left out as expired is alive. */
@@ -347,7 +377,11 @@ export class Index {
     const { now, setBack } = this.surroundings.keyspace.state
     const jitterMs = setBack === this.setBack ? JITTER_MS : 0
     this.setBack = setBack
-    if (hasPassed(this.lapsed, now + jitterMs)) return
+    if (!hasPassed(this.lapsed, now + jitterMs)) this.scanAgain()
+  }
+
+  private scanAgain(): void {
+    this.hasOmittedMore = false
     this.scan = newScan()
     this.isRebuilding = true
     this.completeFields = -1

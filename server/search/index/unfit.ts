@@ -64,7 +64,4 @@ export const unfit = {
       `Invalid vector length. Expected ${dimensions}, got ${value.length}`,
     )
   },
-  vectors(field: Field, most: number): UnfitValue {
-    return error(field, 'VALUE_BAD', `A field may have at most ${most} vectors`)
-  },
 }

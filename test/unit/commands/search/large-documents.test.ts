@@ -123,3 +123,14 @@ test('an unfit value at the end of a long array takes the document out of the in
   expect(room.node.search.indexes.get('i').isBehind).toBe(true)
   expect([room.found('@n==1'), room.info()]).toMatchObject(['', { num_docs: 0, hash_indexing_failures: 1 }])
 })
+
+test('a query fails with the cause while a document is beyond the limits of its index', () => {
+  const schema = '$.t AS t TAG $.v[*] AS v VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2'
+  const room = new SearchRoom().load(`FT.CREATE i ON JSON SCHEMA ${schema}`, 'JSON.SET small $ {"t":"x"}')
+  room.load(`JSON.SET long $ {"t":"${'x'.repeat(2 ** 24)}"}`)
+  expect(room.find('*')).toMatch(/^-ERR .*`long`.* more than 16777216 bytes/)
+  expect(room.info()).toMatchObject({ num_docs: 1, hash_indexing_failures: 1 })
+  room.load('DEL long', `JSON.SET many $ {"v":[${'[1],'.repeat(65_536)}[1]]}`)
+  expect(room.find('*')).toMatch(/^-ERR .*`many`.* at most 65536 vectors/)
+  expect(room.load('JSON.SET many $.v [[1]]').found('*')).toBe('many small')
+})
