@@ -30,6 +30,10 @@ export const CONFLICT = 'CONFLICT'
 
 /** What is known about the two copies that a key may have while its slot moves key by key. */
 export interface KeyCopies {
+  /** At the target: its slot is not being imported. */
+  isClosed(db: number, key: Uint8Array): boolean
+  /** At the source: its slot is migrating. */
+  isLeaving(db: number, key: Uint8Array): boolean
   /** At the target: a client has written or deleted it here, so no copy that arrives may replace it. */
   wasWritten(db: number, key: Uint8Array): boolean
   /** At the source: a MIGRATE has ended without moving it, so the target may have a copy. */

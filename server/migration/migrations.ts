@@ -31,6 +31,8 @@ export type Parcel = {
   expireAt: number
   /** If the target has that, it stays, and the key counts as arrived. */
   yieldsTo: Yielding
+  /** It moves with its slot, so the target must take it only while it imports that. */
+  isOfOpenSlot: boolean
 }
 
 type MigrationRequest = {
@@ -264,6 +266,8 @@ class Migration {
       const ttl = expireAt < 0 ? 0 : Math.max(1, expireAt - now)
       const replaces = replace && parcel.yieldsTo !== 'any copy' ? ['REPLACE'] : []
       const rest = payload === null ? EXPIRED : [String(ttl), payload, ...replaces]
+      // See RESTORE-ASKING. Other targets ignore this, or deny it to the user.
+      if (parcel.isOfOpenSlot) target.client.ask(['ASKING'], () => {})
       this.ask(parcel, [asking ? 'RESTORE-ASKING' : 'RESTORE', key, ...rest])
     }
     this.sent = this.hasSent = true

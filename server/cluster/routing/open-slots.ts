@@ -20,6 +20,7 @@
 import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { sha1Into } from '../../../shared/bytes/sha1.ts'
 import { latin1, latin1Bytes } from '../../../shared/bytes/text.ts'
+import { ENTRY_BYTES_MAX, KIND_BYTES_MAX } from '../../engine/metadata/metadata.ts'
 import type { KeyCopies, Yielding } from '../../engine/router.ts'
 import type { Server } from '../../engine/server.ts'
 import type { SyncSetFacts } from '../core/state.ts'
@@ -27,6 +28,8 @@ import type { Topology } from '../topology.ts'
 
 const KIND = 'open-slot'
 const NAME = ' name'
+/** The notes of one key count for less than this, beside its name. */
+const NOTES_BYTES = 400
 
 type Role = 'source' | 'target'
 
@@ -71,7 +74,17 @@ export class OpenSlots implements KeyCopies {
     return this.server.metadata.get(KIND, name) === this.noteOf(role)
   }
 
-  /** If the metadata has no room for it, the key counts as not written. */
+  /**
+   * Whether a request for these keys can get its notes. Clients may fill only half of the room, so that
+   * MIGRATE, which ends the notes, goes on.
+   */
+  hasRoom(keys: readonly Uint8Array[], isMigrate: boolean): boolean {
+    const unnoted = isMigrate ? keys.filter(key => !this.isWrittenHere(0, key)) : keys
+    const sizes = unnoted.map(key => NOTES_BYTES + key.length)
+    const bytes = sizes.reduce((sum, size) => sum + size, this.server.metadata.bytesWith(KIND, []))
+    return bytes <= KIND_BYTES_MAX / (isMigrate ? 1 : 2) && sizes.every(size => size <= ENTRY_BYTES_MAX)
+  }
+
   private note(name: string, role: Role): void {
     if (this.syncSet.governs && !this.has(name, role)) this.server.metadata.set(KIND, name, this.noteOf(role))
   }
@@ -102,8 +115,12 @@ export class OpenSlots implements KeyCopies {
     return slots.sort((a, b) => a - b)
   }
 
+  isClosed(db: number, key: Uint8Array): boolean {
+    return !this.topology.importing.has(slotOfKey(db, key))
+  }
+
   wasWritten(db: number, key: Uint8Array): boolean {
-    return this.topology.importing.has(slotOfKey(db, key)) && this.has(nameOf(db, key), 'target')
+    return !this.isClosed(db, key) && this.has(nameOf(db, key), 'target')
   }
 
   move(db: number, key: Uint8Array, change: () => void): void {
@@ -123,15 +140,18 @@ export class OpenSlots implements KeyCopies {
 
   // At the source -------------------------------------------------------------------------------------------
 
+  isLeaving(db: number, key: Uint8Array): boolean {
+    return this.topology.migrating.has(slotOfKey(db, key))
+  }
+
   isWrittenHere(db: number, key: Uint8Array): boolean {
     const { metadata } = this.server
-    if (metadata.count(KIND) === 0 || !this.topology.migrating.has(slotOfKey(db, key))) return false
+    if (metadata.count(KIND) === 0 || !this.isLeaving(db, key)) return false
     return metadata.get(KIND, nameOf(db, key) + NAME) !== undefined
   }
 
   leftBehind(db: number, key: Uint8Array): void {
-    if (db === 0 && this.topology.migrating.has(slotOfKey(db, key)) && this.mayLog())
-      this.noteName(nameOf(db, key), key)
+    if (db === 0 && this.isLeaving(db, key) && this.mayLog()) this.noteName(nameOf(db, key), key)
   }
 
   heldNames(slot: number): string[] {

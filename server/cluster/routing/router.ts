@@ -31,6 +31,7 @@ const clusterErrors = {
   crossSlot: "CROSSSLOT Keys in request don't hash to the same slot",
   tryAgain: 'TRYAGAIN Multiple keys request during rehashing of slot',
   moving: 'TRYAGAIN Slots are moving',
+  noRoom: 'TRYAGAIN The notes on the keys of moving slots have no room for this request; finish those moves',
   down: 'CLUSTERDOWN The cluster is down',
   downForWrites: 'CLUSTERDOWN The cluster is down and only accepts read commands',
   notServed: 'CLUSTERDOWN Hash slot not served',
@@ -95,7 +96,8 @@ export class SlotRouter implements Router {
     const importing =
       target === undefined && topology.importing.has(slot) && (mayRead || topology.myself.isPrimary)
     // MIGRATE moves what is here, and can move keys back.
-    if ((importing || target !== undefined) && (entry.flags & flagBit.moves_keys) !== 0) return null
+    if ((importing || target !== undefined) && (entry.flags & flagBit.moves_keys) !== 0)
+      return importing || client.db !== 0 ? null : this.lackOfRoom(requests, true)
     const holder = topology.strayHolders.get(slot)?.find(node => node.shardId !== target?.shardId)
     if (here && client.db !== 0 && !channels) {
       // Scripts use keys that they do not name, so a database is served only while it is whole.
@@ -114,7 +116,7 @@ export class SlotRouter implements Router {
       // where a failed MIGRATE may have left their copies.
       if (client.has(multi) && entry.name !== 'exec') return null
       const { present, missing } = this.presence(requests)
-      if (!missing) return null
+      if (!missing) return writes ? this.lackOfRoom(requests, false) : null
       // With quorum writes the reply waits, as a read does: the keys' deletion could be undone.
       this.server.confirmation.commit.showsAll(client)
       return present ? clusterErrors.tryAgain : this.redirect('ASK', slot, target, client)
@@ -124,9 +126,19 @@ export class SlotRouter implements Router {
       ((client.has(asked) && (client.db === 0 || channels)) || (flags & flagBit.asking) !== 0)
     ) {
       const { missing, several } = this.presence(requests)
-      return missing && several ? clusterErrors.tryAgain : null
+      if (missing && several) return clusterErrors.tryAgain
+      return writes && (flags & flagBit.asking) === 0 ? this.lackOfRoom(requests, false) : null
     }
     return here ? null : this.redirect('MOVED', slot, owner, client)
+  }
+
+  /** A write to an open slot that got no note could be undone by the other end's copy of its key. */
+  private lackOfRoom(requests: readonly Queued[], isMigrate: boolean): string | null {
+    const keys = requests.flatMap(({ entry, args }) => {
+      const { at, count } = routedArguments(entry, args)
+      return Array.from(at.subarray(0, count), i => args.view(i))
+    })
+    return this.openSlots.hasRoom(keys, isMigrate) ? null : clusterErrors.noRoom
   }
 
   /** A proxy puts the replies of all shards together, and must neither miss a slot nor count one twice. */

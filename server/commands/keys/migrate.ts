@@ -114,15 +114,17 @@ function pack(
   const compression = server.store.bool('rdbcompression')
   const parcels: Parcel[] = []
   for (let i = firstKey; i < firstKey + keyCount; i++) {
+    const isOfOpenSlot = !copy && server.router?.openSlots.isLeaving(db.index, args.view(i)) === true
     if (db.read(args, i) === 0) {
       if (!copy && server.router?.openSlots.isWrittenHere(db.index, args.view(i)))
-        parcels.push({ key: args.bytes(i), payload: null, expireAt: -1, yieldsTo: 'a write' })
+        parcels.push({ key: args.bytes(i), payload: null, expireAt: -1, yieldsTo: 'a write', isOfOpenSlot })
       continue
     }
     parcels.push({
       key: args.bytes(i),
       payload: dumpValue(values, db, compression, fileTarget(server)),
       expireAt: db.records.expireAt,
+      isOfOpenSlot,
       yieldsTo:
         copy || server.router === null ? 'nothing' : server.router.openSlots.yieldsTo(db.index, args.view(i)),
     })

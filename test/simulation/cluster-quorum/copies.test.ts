@@ -1,6 +1,8 @@
 /* A slot moves key by key, both ends have some of its keys, and `fix` finishes the move. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { recover } from '../../../cli/jobs/cluster/recover.ts'
+import { KIND_BYTES_MAX } from '../../../server/engine/metadata/metadata.ts'
+import { RespClient } from '../../../shared/resp/client.ts'
 import { PORT } from '../cluster/shards.ts'
 import { useTool } from '../cluster/tool.ts'
 import { VirtualClient } from '../world/client.ts'
@@ -205,4 +207,34 @@ test('a slot stays in doubt when its source restarts', async () => {
   it.a[2].boot()
   it.until(() => isServing(it.a[2]))
   expect(await valuesAfterFix()).toEqual(['new', 'old', 'old', 'old', 'old'])
+})
+
+test('a MIGRATE that has timed out overwrites nothing when it arrives after the slot is closed', async () => {
+  const { it, migrate, valuesAfterFix } = start()
+  it.openSlot()
+  const asks = vi.spyOn(RespClient.prototype, 'ask')
+  migrate('REPLACE KEYS', 'failed')
+  const { calls, contexts } = asks.mock
+  const client = contexts[calls.findIndex(([words]) => words[0] === 'RESTORE-ASKING')] as RespClient
+  const sent = calls.filter((_, n) => contexts[n] === client)
+  asks.mockRestore()
+  await valuesAfterFix()
+  it.demand(it.b[0], `SET ${keyOf('failed')} new`)
+  // An earlier attempt would have sent the same.
+  const replies: unknown[] = []
+  for (const [words] of sent) client.ask(words, reply => replies.push(reply))
+  it.world.run(200)
+  expect(it.ask(it.b[0], `GET ${keyOf('failed')}`)).toBe('$3\r\nnew')
+  expect(replies.at(-1)).toEqual({ error: expect.stringContaining('no longer imports') })
+})
+
+test('a write to a moving slot is refused if its note would find no room, and the move goes on', async () => {
+  const { atTarget, it, migrate, valuesAfterFix } = start()
+  it.openSlot()
+  migrate('KEYS', 'moved')
+  for (const { node } of [it.a[0], it.b[0]]) node.server.metadata.bytesWith = () => KIND_BYTES_MAX / 2
+  const replies = [it.ask(it.a[0], `DEL ${keyOf('deleted')}`), atTarget(`SET ${keyOf('moved')} new`)]
+  expect(replies).toEqual(replies.map(() => expect.stringMatching(/^-TRYAGAIN .*notes/)))
+  expect(it.ask(it.a[0], `GET ${keyOf('deleted')}`)).toBe('$3\r\nold')
+  expect(await valuesAfterFix()).toEqual(NAMES.map(() => 'old'))
 })
