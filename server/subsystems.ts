@@ -165,7 +165,7 @@ export interface Subsystems {
   readonly backups: {
     /** The history on this server's disk. It may be one from before `backup-to` named a store. */
     readonly ownStore: StorePort
-    readonly misses: { watch(restorer: Client): void }
+    readonly misses: { watch(restorer: Client): void; takenBack(restorer: Client): number }
     status(): BackupStatus
     /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Returns its time in the backups, or 0. */
     noteFlush(db: number, keys: number): number

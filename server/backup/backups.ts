@@ -125,8 +125,6 @@ export class Backups implements LocalBackups {
       this.hasMissedMarks = true
     })
     replication.onRole.push(() => this.marker.endTenure())
-    // The first requests to a new primary come before its next tick.
-    server.authority.onChange.push(() => this.reviewMisses())
     timers.every(MARK_MS, () => turns.outsideScript(this.tick))
   }
 
@@ -149,8 +147,9 @@ export class Backups implements LocalBackups {
     this.parts = { ...this.parts, store, disk, onSince }
   }
 
-  private reviewMisses(): void {
-    this.misses.review(this.location !== '' && !this.parts.replication.isReplica())
+  /** Also while the backups are off: a later start may archive that part of the log (`backfill.ts`). */
+  reviewMisses(): void {
+    this.misses.review(!this.parts.replication.isReplica())
   }
 
   private get isLocal(): boolean {

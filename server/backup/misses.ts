@@ -40,7 +40,8 @@ const WATCHED_MAX = 1_000_000
 export class Misses {
   private readonly engine: Engine
   private readonly found = new FoundKeys()
-  private restorers = new WeakSet<Client>()
+  /** Each with the number of its writes that were taken back. */
+  private restorers = new WeakMap<Client, number>()
   /** The databases and names of the keys that have been deleted during the watch. */
   private readonly deleted = new Set<string>()
   private watchUntilMs = 0
@@ -56,7 +57,7 @@ export class Misses {
     this.engine.afterWrite = this.afterWrite
   }
 
-  /** @param leads whether this server is a primary with backups */
+  /** @param leads whether this server is a primary */
   review(leads: boolean): void {
     const { server } = this.engine
     const { now } = server.keyspace.state
@@ -73,10 +74,14 @@ export class Misses {
   watch(restorer: Client): boolean {
     const isWhole = this.watchUntilMs > 0 && !this.isFull
     if (!isWhole) this.deleted.clear()
-    this.restorers.add(restorer)
+    this.restorers.getOrInsert(restorer, 0)
     this.watchUntilMs = this.engine.server.keyspace.state.now + WATCH_MS
     this.engine.afterWrite = this.afterWrite
     return isWhole
+  }
+
+  takenBack(restorer: Client): number {
+    return this.restorers.get(restorer) ?? 0
   }
 
   /** From then on any key may have been deleted. */
@@ -86,14 +91,14 @@ export class Misses {
 
   endWatch(): void {
     this.watchUntilMs = 0
-    this.restorers = new WeakSet()
+    this.restorers = new WeakMap()
     this.deleted.clear()
   }
 
   private readonly afterWrite = (client: Client, entry: CommandEntry, args: Args): void => {
     const { ctx, propagation, server } = this.engine
     if (server.keyspace.state.isReplica || server.loading) return
-    if (this.restorers.has(client)) return this.takeBack(entry, args)
+    if (this.restorers.has(client)) return this.takeBack(client, entry, args)
     if (client === server.restorer) return
     const miss = ctx.dirty > 0 ? this.deletionOf(entry, args) : this.missOf(entry, args)
     if (miss === null) return
@@ -157,7 +162,7 @@ export class Misses {
     for (const key of keys) if (!this.isFull) this.deleted.add(`${index} ${key}`)
   }
 
-  private takeBack(entry: CommandEntry, args: Args): void {
+  private takeBack(restorer: Client, entry: CommandEntry, args: Args): void {
     const { ctx, propagation } = this.engine
     const { db } = ctx
     this.watchUntilMs = ctx.now + WATCH_MS
@@ -166,6 +171,7 @@ export class Misses {
       const isDeleted = this.isFull || this.deleted.has(`${db.index} ${args.text(at)}`)
       if (!isDeleted || db.writeToRemove(args, at) === 0) continue
       db.remove()
+      this.restorers.set(restorer, this.takenBack(restorer) + 1)
       ctx.changed(args, at, 'g', 'del')
       db.changes?.settle()
       propagation.deleted(db.index, [args.view(at)], false)

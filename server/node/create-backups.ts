@@ -18,7 +18,7 @@ export class BackupSwitch {
   private readonly ports: NodePorts
 
   constructor(parts: BackupsParts, ports: NodePorts) {
-    const { store } = parts.engine.server
+    const { authority, metadata, store } = parts.engine.server
     this.parts = parts
     this.ports = ports
     if (ports.backups === undefined) return
@@ -28,7 +28,14 @@ export class BackupSwitch {
     })
     store.onChange(STORE_DIRECTIVES, () => this.follow(true))
     store.onChange(['deployment-id', 'appendonly', 'save'], () => this.follow(false))
+    // A primary notes the deletions since a flush from its first request on, even without backups.
+    authority.onChange.push(() => metadata.count('backup-flush') > 0 && this.load().reviewMisses())
     this.follow(false)
+  }
+
+  private load(): Backups {
+    const code = this.ports.backups!()
+    return (this.backups ??= new code.Backups(this.parts, this.ports, code.ownStore()))
   }
 
   /** Null while there are none. */
@@ -45,10 +52,8 @@ export class BackupSwitch {
     const { server } = this.parts.engine
     const location = backupLocation(server.store)
     if (location === this.location && (location === '' || !isOtherStore)) return
-    const code = this.ports.backups!()
     this.location = location
-    this.backups ??= new code.Backups(this.parts, this.ports, code.ownStore())
-    this.backups.moveTo(location, () => code.storeOf(server.store))
+    this.load().moveTo(location, () => this.ports.backups!().storeOf(server.store))
     for (const holder of this.holders) holder.backups = this.current
   }
 }

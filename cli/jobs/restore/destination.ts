@@ -157,6 +157,13 @@ export class Destination {
     return this.pending === null || textOf(await this.session.call('REPLCONF', 'RESTORE-WATCH', '')) !== '0'
   }
 
+  /** How many of our keys it has deleted again for that reason. */
+  async takenBack(): Promise<number> {
+    return this.pending === null
+      ? 0
+      : Number(await this.session.request(['REPLCONF', 'RESTORE-WATCH', 'COUNT'])) || 0
+  }
+
   get isShard(): boolean {
     return this.slots !== null
   }

@@ -111,6 +111,7 @@ export async function transfer(
     // Those of a cluster count for its first shard.
     const defined = at === 0 && created > 0 ? ` and ${count(created, 'index', 'indexes')}` : ''
     const where = destination.session.where + deletedText(difference, destination, 'deleted')
+    if (keepsExisting(flags)) parts[at]!.sent -= await destination.takenBack()
     return summary(parts[at]!, functions + defined, where, await destination.secure())
   })
 }

@@ -6,6 +6,7 @@
  *   REPLCONF RESTORE-LOCK ""                       only connections of this name may write until the end
  *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
  *   REPLCONF RESTORE-WATCH ""                      1 or 0; see `watch` in server/backup/misses.ts
+ *   REPLCONF RESTORE-WATCH COUNT                   how many of this client's keys the watch has deleted
  *   REPLCONF RESTORE-TERMS ""                      those of server/backup/terms.ts, as a JSON array
  *
  * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
@@ -33,6 +34,7 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
   if (!server.host.users.get(client.user)?.mayRun('restore'))
     reply.error('NOPERM Only a user who may run RESTORE announces a restore')
   else if (isQuestion) reply.bulkText(server.metadata.get('restore', 'pending') ?? '')
+  else if (isWatch && args.is(2, 'COUNT')) reply.integer(ctx.node.backups?.misses.takenBack(client) ?? 0)
   else if (isWatch) reply.integer(Number(ctx.node.backups?.misses.watch(client) ?? true))
   else announce(ctx, args.len[2]! > TEXT_MAX ? '' : args.text(2), isEnd)
   return true

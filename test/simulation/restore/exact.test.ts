@@ -7,7 +7,7 @@ import { idOf } from '../cluster/shards.ts'
 import { KEY, Scene } from '../cluster-quorum/scene.ts'
 import { Trio } from '../quorum/trio.ts'
 import { request } from '../world/client.ts'
-import { EPOCH_MS } from '../world/host.ts'
+import { EPOCH_MS, PROCESS } from '../world/host.ts'
 import { holdfast } from '../world/tool-ports.ts'
 import type { World } from '../world/world.ts'
 
@@ -209,8 +209,15 @@ test('a key that is deleted while the undo is under way stays deleted', async ()
   const application = trio.connect(servers[0])
   // By then the tool has read the log.
   world.onNote.add((_, line) => line.startsWith('The backup has') && application.send('DEL session'))
-  await holdfast(world, ['restore', '--before-flush', '--merge', '-u', `${servers[0].host}:6379`])
+  const undone = await holdfast(world, [
+    'restore',
+    '--before-flush',
+    '--merge',
+    '-u',
+    `${servers[0].host}:6379`,
+  ])
   expect([application.replies, keys()]).toEqual([[':0'], ['kept']])
+  expect(undone.stdout).toContain('Restored 1 key to')
 })
 
 test('without --merge too, a deletion counts, also one from before a restart', async () => {
@@ -251,6 +258,33 @@ test('an undo across a gap in the history is refused, since it may bring back de
   expect(refused.stderr).toContain('because the history has a gap, so deleted keys may come back')
   expect(await restore('--before-flush', '--merge', '--partial')).toMatchObject({ code: 0 })
 })
+
+test.each(['since its start', 'until its restart'])(
+  'a deletion counts although the server had no backups %s',
+  async when => {
+    const { trio, world, servers, send, keys, restore } = scene(
+      'quorum-writes receipt\nenable-protected-configs yes',
+    )
+    const [server] = servers
+    const config = server.configText
+    const restartWith = (more: string) => {
+      server.disk.install(PROCESS.configFile, `${config}\n${more}\n`)
+      trio.restart(server)
+      trio.leader()
+    }
+    trio.watch()
+    send('MSET session old kept old', 'FLUSHALL')
+    world.run(1500)
+    if (when === 'since its start') restartWith('backup-to ""')
+    else send('CONFIG SET backup-to ')
+    world.run(200)
+    send('DEL session')
+    restartWith('')
+    world.run(3000)
+    const undone = await restore('--before-flush', '--merge')
+    expect([undone.code, keys()], undone.stderr).toEqual([0, ['kept']])
+  },
+)
 
 test('a failover after the tool has read the log hides no deletion', async () => {
   const { trio, world, servers, send, keys } = scene('quorum-writes receipt', 3)
