@@ -11,8 +11,9 @@ import type { Client } from '../../shared/client/client.ts'
 import { CONTROL_PLANE, isLocal } from '../../shared/client/local.ts'
 import { type CommandEntry, flagBit } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
-import { sameAddress, serversOf } from '../core/state.ts'
-import type { Instance } from '../core/types.ts'
+import { samePlace } from '../core/deployment/standing.ts'
+import { listed, sameAddress, serversOf } from '../core/state.ts'
+import type { Instance, Master, SentinelState } from '../core/types.ts'
 import type { SentinelContext } from './context.ts'
 
 /** Of the commands with the flag `admin`, those that clients, peers and proxies send without a password. */
@@ -62,8 +63,23 @@ function isExcepted(
   if (name === 'sentinel|config') return args.is(2, 'GET') && !state.sentinelPass
   const master = state.masters.get(args.text(2))
   if (master === undefined) return false
-  const ip = client.addr.replace(/^\[?(?:::ffff:)?(.*?)\]?:\d+$/, '$1')
-  const isThere = ({ host }: Instance): boolean => sameAddress(state, host, 0, ip, 0)
+  const isThere = ({ host }: Instance): boolean => isOn(state, client, host)
   if (name === 'sentinel|failover') return serversOf(master).some(isThere)
   return name === 'sentinel|journal' && master.sentinels.values().some(isThere)
+}
+
+/** A stranger may speak only for a proxy that the record lists, from that proxy's machine. */
+export function mayReport(
+  ctx: SentinelContext,
+  master: Master,
+  proxy: { host: string; port: number },
+): boolean {
+  const { client, sentinel } = ctx
+  if (!isStranger(ctx, client)) return true
+  const isListed = listed(master, 'proxy').some(each => samePlace(sentinel.state, each, proxy))
+  return isListed && isOn(sentinel.state, client, proxy.host)
+}
+
+function isOn(state: SentinelState, { addr }: Client, host: string): boolean {
+  return sameAddress(state, host, 0, addr.replace(/^\[?(?:::ffff:)?(.*?)\]?:\d+$/, '$1'), 0)
 }

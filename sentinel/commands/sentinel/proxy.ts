@@ -7,6 +7,7 @@ import { PROXY_REPORTS, type ProxyLogin, readProxyDetails } from '../../../share
 import { NO_SUCH_MASTER } from '../../core/admin/queries.ts'
 import { briefingFor, noteProxy } from '../../core/deployment/proxies.ts'
 import type { SentinelContext } from '../../engine/context.ts'
+import { mayReport } from '../../engine/strangers.ts'
 
 /** Judges the connection's login whenever it is called, so a change of passwords shows at once. */
 function loginOf({ client, host, sentinel: { state } }: SentinelContext): () => ProxyLogin {
@@ -42,7 +43,9 @@ export const sentinelProxy = command<SentinelContext>({
       return ctx.reply.error('ERR Invalid address or state of a proxy')
     const details = args.argc === 8 ? readProxyDetails(args.text(7)) : null
     if (args.argc > 7 && details === null) return ctx.reply.error('ERR Invalid details of a proxy')
-    noteProxy(sentinel.state, master, { host, port, report, details, login: loginOf(ctx) }, sentinel.now())
+    // Others are briefed all the same, since that is no secret.
+    if (mayReport(ctx, master, { host, port }))
+      noteProxy(sentinel.state, master, { host, port, report, details, login: loginOf(ctx) }, sentinel.now())
     ctx.answer(JSON.stringify(briefingFor(sentinel.state, master, host, port)))
   },
 })

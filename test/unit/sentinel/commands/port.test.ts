@@ -210,6 +210,19 @@ describe('a sentinel without a password that holds auth-pass', () => {
     expect(from('10.0.0.9:1', 'SENTINEL CONFIG GET *')).toMatch(/^-DENIED/)
   })
 
+  test('takes the report of a stranger only for a listed proxy on its machine', () => {
+    const { port, from } = scene()
+    const master = port.sentinel.state.masters.get('m')!
+    const members = [{ kind: 'proxy', host: '10.0.0.5', port: 1 }] as const
+    Object.assign(master, { deploymentId: 'one', record: { id: 'one', generation: 1, version: 1, members } })
+    const report = (host: string) => `SENTINEL PROXY m one ${host} 1 ok`
+    expect(from('10.0.0.9:1', report('10.0.0.9'), report('10.0.0.5'))).toContain('"sentinels"')
+    expect(master.proxies.size).toBe(0)
+    from('10.0.0.5:1', report('10.0.0.5'))
+    from('10.0.0.9:1', 'AUTH default secret', report('10.0.0.8'))
+    expect([...master.proxies.values()].map(({ host }) => host)).toEqual(['10.0.0.5', '10.0.0.8'])
+  })
+
   test('marks the hellos of strangers', () => {
     const { port, from } = scene()
     for (const addr of ['10.0.0.9:1', '127.0.0.1:1']) from(addr, 'PUBLISH __sentinel__:hello x')
