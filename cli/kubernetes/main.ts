@@ -28,7 +28,16 @@ import { firstPrimary } from './first-view.ts'
 import { isAbroad, primaryNotes, showingNote } from './last-primary.ts'
 import { log } from './log.ts'
 import { keepRecord } from './members/keeper.ts'
-import { foundWithinMs, type Pod, readOwnPod, readPod, readSecret, readServers, required } from './pod.ts'
+import {
+  foundWithinMs,
+  type Pod,
+  readOwnPod,
+  readPod,
+  readSecret,
+  readServers,
+  required,
+  setProxyLogins,
+} from './pod.ts'
 import { resolvePodNames } from './pod-names.ts'
 import { formerOwner, renderNode, renderSentinel, renderServer } from './render.ts'
 import { forgetFormerPasswords, forgetRemovedSentinels, hasState, writeFirstState } from './sentinel-state.ts'
@@ -142,10 +151,7 @@ async function startSentinel(): Promise<void> {
 async function startProxy(endpoints: Endpoints | null): Promise<void> {
   const { env } = process
   await awaitPairing(env, null, log)
-  if (agent === null) {
-    env.HOLDFAST_PASSWORD = readSecret(env, 'HOLDFAST_PASSWORD_FILE')
-    env.HOLDFAST_USER ??= env.HOLDFAST_SERVER_USER ?? ''
-  }
+  if (agent === null) setProxyLogins(env)
   const id = env.HOLDFAST_DEPLOYMENT_ID
   const url = env.HOLDFAST_ANNOUNCE_URL?.replace(/^\w+/, env.HOLDFAST_TLS_FOLDER ? 'rediss' : 'redis')
   const more = [...(id ? ['--deployment-id', id] : []), ...(url ? ['--announce-url', url] : [])]

@@ -123,6 +123,14 @@ export function nodeSecretOf({ password, nodeSeed }: Pick<Credentials, 'password
   return createHmac('sha256', nodeSeed).update(password).digest('hex')
 }
 
+/** Gives a proxy its logins at the servers and at the sentinels. */
+export function setProxyLogins(env: NodeJS.ProcessEnv): void {
+  const credentials = readCredentials(env)
+  env.HOLDFAST_USER = credentials.serverUser
+  env.HOLDFAST_PASSWORD = nodeSecretOf(credentials)
+  env.HOLDFAST_SENTINEL_PASSWORD = credentials.password
+}
+
 /** For a release that serves. It leaves the present password as the nodes' secret, and parts the next. */
 export function lateSeed(seed: string, present: string): string {
   return `${seed}/${hash('sha256', present)}`

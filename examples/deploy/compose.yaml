@@ -1,7 +1,7 @@
 # Three servers with quorum writes, three sentinels and a proxy by Docker Compose, from the directory of the project:
 #
 #   docker build -t holdfast .
-#   mkdir -m 700 secrets && openssl rand -hex 24 > secrets/password && chmod 644 secrets/password
+#   mkdir -m 700 secrets && for name in password node-seed; do openssl rand -hex 24 > secrets/$name; done && chmod 644 secrets/*
 #   docker compose -f examples/deploy/compose.yaml up -d
 #
 # Applications join the network `holdfast` and connect to redis://:<password>@proxy.holdfast:6379: names of containers
@@ -18,7 +18,7 @@ x-container: &container
   cap_drop: [ALL]
   # Longer than the handover and the save at the end.
   stop_grace_period: 80s
-  secrets: [password]
+  secrets: [password, node-seed]
 
 x-environment: &environment
   POD_NAMESPACE: compose
@@ -31,6 +31,9 @@ x-environment: &environment
   HOLDFAST_BIND: "*"
   HOLDFAST_DATA: /data
   HOLDFAST_PASSWORD_FILE: /run/secrets/password
+  # The nodes log in with a secret that follows from the password and this seed, which applications do not get.
+  HOLDFAST_SERVER_USER: holdfast-node
+  HOLDFAST_NODE_SEED_FILE: /run/secrets/node-seed
   HOLDFAST_CONTROL_TOKEN_FILE: /run/secrets/password
   HOLDFAST_ENCRYPT_LINKS: "yes"
   HOLDFAST_PRIMARY_NAME: mymaster
@@ -108,9 +111,10 @@ configs:
   servers: {file: ./compose-servers.txt}
   sentinels: {file: ./compose-sentinels.txt}
 
-# The containers' user must be able to read the file, so its directory keeps the users of this machine out.
+# The containers' user must be able to read the files, so their directory keeps the users of this machine out.
 secrets:
   password: {file: ../../secrets/password}
+  node-seed: {file: ../../secrets/node-seed}
 
 networks:
   holdfast: {name: holdfast}

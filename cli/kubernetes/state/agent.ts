@@ -10,7 +10,7 @@ import { readEdited } from '../../../shared/io/disk/config-files.ts'
 import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-news.ts'
 import { Api } from '../api.ts'
 import { ANSWER_MS, contact } from '../contact.ts'
-import { type Credentials, nodeSecretOf, readCredentials, required, requiredNumber } from '../pod.ts'
+import { type Credentials, readCredentials, required, requiredNumber, setProxyLogins } from '../pod.ts'
 import { Secrets } from '../secrets.ts'
 import {
   type Directives,
@@ -120,11 +120,7 @@ export class Agent {
     const { env, state: before } = this
     this.state = state
     putInForce(env, state)
-    if (this.part === 'proxy') {
-      env.HOLDFAST_USER = env.HOLDFAST_SERVER_USER
-      env.HOLDFAST_PASSWORD = nodeSecretOf(readCredentials(env))
-      env.HOLDFAST_SENTINEL_PASSWORD = state.password
-    }
+    if (this.part === 'proxy') setProxyLogins(env)
     // The server waits for the disk here, so the figures that often change are not worth a copy.
     if (this.part !== 'server' || (before !== null && lastingOf(before) === lastingOf(state))) return
     try {

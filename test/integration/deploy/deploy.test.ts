@@ -71,6 +71,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   )
   writeFileSync(join(directory, 'hosts.json'), JSON.stringify(Object.fromEntries(hosts)))
   writeFileSync(join(directory, 'password'), password)
+  writeFileSync(join(directory, 'node-seed'), 'a random seed')
   const run = (name: string, command = services[name]!.command) => {
     const { environment, configs: wanted = [], volumes } = services[name]!
     expect(volumes).toEqual(name === 'proxy' ? undefined : [`${name}:/data`])
@@ -80,6 +81,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
       '*': address(name),
       '/data': own,
       '/run/secrets/password': join(directory, 'password'),
+      '/run/secrets/node-seed': join(directory, 'node-seed'),
     }
     for (const { source, target } of wanted) {
       // For a read-only container, Compose refuses every other source.
@@ -120,6 +122,7 @@ test('compose.yaml: a stopped primary is replaced, also for sentinels that lose 
   await until(() => ask('proxy', 'PING'), /PONG/)
   const application = await Conversation.open({ host: address('proxy'), port: 6379 }, 120_000, ['', password])
   expect(await application.ask('SET', 'k', 'v')).toBe('OK')
+  expect(String(await ask('server-1', 'CONFIG', 'GET', 'masterauth'))).toMatch(/^masterauth,[0-9a-f]{64}$/)
   const status = run('sentinel-1', ['/app/cli/main.js', 'status', 'sentinel-1.holdfast'])
   await once(status, 'close')
   expect(status.said()).toMatch(/primary +server-1\.holdfast/)
