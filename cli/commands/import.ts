@@ -25,6 +25,7 @@ export function addImport(program: Command): void {
     .option('--follow', 'keep copying changes until Ctrl-C or SIGTERM, and compare then')
     .addOption(new Option('--replace', 'delete what only the target has').conflicts('merge'))
     .option('--merge', 'keep what only the target has; overwrite what has the same name')
+    .option('--unlocked', 'accept a target that cannot refuse other writers, such as Redis; stop those first')
     .option('--dry-run', 'say what would be copied and what would not, and change nothing')
     .option('--no-users', "from Holdfast: leave the target's users and settings as they are")
     .addOption(new Option('--method <method>', 'the first way to try').choices(METHODS))

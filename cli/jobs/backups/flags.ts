@@ -72,7 +72,10 @@ export function addMomentFlags(command: Command): Command {
     .option('--at <time>', 'the moment: 2026-03-01T14:30:00Z, 14:30, "10m ago", Unix seconds or latest')
     .option('--before-flush', 'just before the last FLUSHALL or FLUSHDB; with --at, the last up to then')
     .option('--timeline <ids>', 'which to take where two primaries were archiving; with commas')
-    .option('--partial', 'take what there is if the backups lack a shard, or deletions since the flush')
+    .option(
+      '--partial',
+      'take what there is if a shard, moving keys or deletions since the flush are missing',
+    )
 }
 
 export function addMatchFlag(command: Command): Command {

@@ -8,6 +8,8 @@ export interface ImportFlags extends TargetFlags {
   readonly follow?: boolean
   readonly replace?: boolean
   readonly merge?: boolean
+  /** The operator has stopped all writers of a target that cannot refuse them. */
+  readonly unlocked?: boolean
   readonly dryRun?: boolean
   readonly method?: (typeof METHODS)[number]
   readonly rate?: number

@@ -138,6 +138,7 @@ class Import {
     if (!isTold && route.destinations[0]!.pending === null) this.again = 'run it again with --replace'
     this.isFresh = holdings === null
     this.replicates = await mayReplicate(route)
+    if (route.destinations.some(({ pending }) => pending === null)) this.expectNoWriters()
     if (flags.dryRun) return
     if (isTold && !this.isFresh) this.tell('Going to overwrite the keys of the same name.')
     for (const loss of await this.definitions.losses(route)) warn(`Going to ${loss}.`)
@@ -155,10 +156,17 @@ class Import {
     return until(open, { waitMs: this.finder.target.patienceMs, gaveUp: why => this.incomplete(why) })
   }
 
+  private expectNoWriters(): void {
+    if (this.flags.unlocked) return
+    throw new Unsafe(
+      'The target cannot refuse other writers, and the import would undo their writes. Stop all of them, ' +
+        'and add --unlocked.',
+    )
+  }
+
   private async lock(route: Route): Promise<void> {
     const isLocked = await lockOut(route.target)
-    if (!isLocked && this.disturbances === 0)
-      this.tell('The target cannot refuse other writers. Let nobody write to it: the import undoes that.')
+    if (!isLocked) this.expectNoWriters()
     else if (this.flags.merge && this.disturbances === 0)
       this.tell('The target refuses other writers until the import has ended.')
     const wasEmpty = this.isFresh && this.announced === null && !this.flags.replace && !this.flags.merge

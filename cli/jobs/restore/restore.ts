@@ -263,7 +263,7 @@ async function nextPrimary(target: Target): Promise<Destination | null> {
 async function inspect(
   file: Snapshots,
   destinations: readonly Destination[],
-  { quiet = false, skipUnsupported, match, onlyDb }: RestoreFlags,
+  { quiet = false, skipUnsupported, match, onlyDb, partial }: RestoreFlags,
 ) {
   const parts = destinations.map(destination => {
     const needs: Needs = {
@@ -317,7 +317,9 @@ async function inspect(
   if (unsupported !== '') warn(`Leaving out ${unsupported}.`)
   for (const what of contents.ignored) warn(`Leaving out ${what}.`)
   if (contents.metadata.some(({ kind }) => kind === 'migration')) {
-    warn(`${file.path} was saved during a migration: keys of the moving slots may be incomplete or old.`)
+    const lack = `${file.path} was saved during a migration: keys of the moving slots may be incomplete or old.`
+    if (!partial) throw new Mistake(`${lack} To accept that, add --partial.`)
+    warn(lack)
   }
   return { contents, parts }
 }

@@ -1,4 +1,4 @@
-/* `restore --replace` where the commands that flush are renamed away. */
+/* Restores of files and imports where commands are renamed away, or the file is special. */
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -67,4 +67,32 @@ test.each(['~* -ft.dropindex', '~[0-9a-f]*'])('a user with %s is refused beforeh
   const { code, stderr, left } = await replaceAs(rules)
   expect(stderr).toMatch(/is unchanged: --replace cannot delete .*NOPERM/)
   expect({ code, left }).toEqual({ code: 1, left: ['wrong', 'wrong'] })
+})
+
+test('a file that was saved during a migration is restored only with --partial', async () => {
+  const it = new Trio('', 1)
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'holdfast-renamed-'))
+  const [server] = it.servers
+  const run = (...words: string[]) => holdfast(it.world, [...words, '-u', `${server.host}:6379`])
+  const file = join(directory.path, 'a.rdb')
+  it.demand(server, 'SET k saved')
+  server.node.server.metadata.apply([{ does: 'SET', kind: 'migration', name: '0', version: 1, value: '0' }])
+  await run('backup', file)
+  it.demand(server, 'DEL k')
+  expect(await run('restore', file)).toMatchObject({ code: 1, stderr: expect.stringContaining('--partial') })
+  expect(it.ask(server, 'DBSIZE')).toBe(':0')
+  expect([(await run('restore', file, '--partial')).code, it.ask(server, 'DBSIZE')]).toEqual([0, ':1'])
+})
+
+test('an import into a target that cannot refuse other writers needs --unlocked', async () => {
+  const it = new Trio('', 1)
+  const target = it.world.boot('10.0.9.1', 'rename-command REPLCONF ""')
+  it.world.run(1000)
+  it.demand(it.servers[0], 'SET k v')
+  const run = (...words: string[]) =>
+    holdfast(it.world, ['import', `${it.servers[0].host}:6379`, `${target.host}:6379`, ...words])
+  for (const words of [[], ['--dry-run']])
+    expect(await run(...words)).toMatchObject({ code: 1, stderr: expect.stringContaining('--unlocked') })
+  expect(it.ask(target, 'DBSIZE')).toBe(':0')
+  expect([(await run('--unlocked')).code, it.ask(target, 'DBSIZE')]).toEqual([0, ':1'])
 })
