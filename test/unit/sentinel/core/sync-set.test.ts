@@ -220,12 +220,12 @@ describe('the primary', () => {
 })
 
 describe('the leader', () => {
-  test('is never demoted, even if no other sentinel agrees; an earlier one is', () => {
+  test('is named and never demoted, even if no other sentinel agrees; an earlier one is', () => {
     const watch = new Watch(member('leader', 1), member('leader', 2), LINKED)
     watch.run(12_000)
-    expect(watch.orders).toEqual([])
+    expect([watch.named, watch.orders.filter(order => order.startsWith(B))]).toEqual([B, []])
     watch.becomes(A, member('leader', 3))
-    watch.run(100)
+    watch.run(12_000)
     expect(watch.orders).toContain(`${B} SLAVEOF ${A} 6379`)
   })
 
