@@ -13,7 +13,7 @@
  */
 import { failureOf } from '../../shared/disk/attempt.ts'
 import { type DeploymentRecord, votersOf } from '../../shared/replication/deployment.ts'
-import { type Report, readReport } from '../quorum/messages.ts'
+import type { Report } from '../quorum/messages.ts'
 import type { Quorum } from '../quorum/quorum.ts'
 import { governs, majority, mostMembers, type SyncSet } from '../quorum/sync-set.ts'
 import { hasMajority } from './changes.ts'
@@ -67,19 +67,15 @@ export class Cache {
     const { core, leader, links, self } = this.quorum
     const reports = new Map([[self.id, { ...core.follower.report(false, ''), leading: leader !== null }]])
     const others = set.members.filter(({ id }) => id !== self.id)
-    let unanswered = others.length
-    this.isAsking = unanswered > 0
-    for (const member of others) {
-      links.to(member).ask({ kind: 'pre-vote', from: self, set: null }, text => {
-        const report = readReport(text ?? '')
-        if (report !== null) reports.set(report.id, report)
-        if (--unanswered > 0) return
-        this.quorum.after(0, () => {
-          this.isAsking = false
-          if (this.quorum.set === set && this.quorum.isStopped) this.judge(set, reports)
-        })
+    if (others.length === 0) return
+    this.isAsking = true
+    links.survey(self, others, answers => {
+      for (const report of answers) if (report !== null) reports.set(report.id, report)
+      this.quorum.after(0, () => {
+        this.isAsking = false
+        if (this.quorum.set === set && this.quorum.isStopped) this.judge(set, reports)
       })
-    }
+    })
   }
 
   private judge(set: SyncSet, reports: ReadonlyMap<string, Report>): void {

@@ -246,10 +246,13 @@ export class Deployment implements Roster {
   private maintain(): void {
     const { record, server } = this
     if (record === null || !server.authority.may('append') || mayBeReplaced(server)) return
-    const refounds = this.cache?.isFounder && hasMajority(tracked(record, this.present), this.present)
+    if (!server.authority.leads && !this.cache?.isFounder) return
+    const { present } = this
+    const next = tracked(record, present)
+    const refounds = this.cache?.isFounder && hasMajority(next, present)
     if (!server.authority.leads && !refounds) return
     if (record !== this.logged) return this.log(record)
-    const next = this.isConfirmed || refounds ? tracked(record, this.present) : record
+    if (!this.isConfirmed && !refounds) return
     // A replica may announce any text as its address.
     if (next !== record && readRecord(JSON.stringify(next)) !== null)
       this.log({ ...next, version: record.version + 1 })

@@ -17,7 +17,6 @@
 import type { Server } from '../engine/server.ts'
 import type { Event } from './core/events.ts'
 import type { MemberLinks } from './member-links.ts'
-import { readReport } from './messages.ts'
 import type { Roster } from './roster.ts'
 import type { Shard } from './shard.ts'
 import { governs, type Member, type SyncSet } from './sync-set.ts'
@@ -32,7 +31,7 @@ interface Founder {
 }
 
 export class Bootstrap {
-  private unanswered = 0
+  private isAsking = false
   private readonly founder: Founder
 
   constructor(founder: Founder) {
@@ -44,7 +43,7 @@ export class Bootstrap {
    * answered.
    */
   attempt(from: Member, roster: Roster): void {
-    if (this.unanswered > 0) return
+    if (this.isAsking) return
     const { founder } = this
     const voters = roster.locatedVoters
     const others = voters.filter(voter => voter.id !== from.id && !roster.isLeftOut(voter))
@@ -52,23 +51,16 @@ export class Bootstrap {
     const members = voters.map(voter =>
       roster.isLeftOut(voter) ? { ...voter, id: founder.server.random.hex(40) } : voter,
     )
-    let areFree = true
     // A member of a dissolved set may return and call. So the generation must be later than any voter has
     // had.
     let last = founder.set
-    const answered = (): void => {
-      if (--this.unanswered === 0 && areFree && founder.isFoundingDue)
-        founder.handle({ type: 'found', last, members, shard: founder.shard?.describe() })
-    }
-    this.unanswered = others.length + 1
-    for (const member of others) {
-      founder.links.to(member).ask({ kind: 'pre-vote', from, set: null }, text => {
-        const report = readReport(text ?? '')
+    this.isAsking = true
+    founder.links.survey(from, others, reports => {
+      this.isAsking = false
+      for (const report of reports)
         if (report?.set && report.set.generation > (last?.generation ?? 0)) last = report.set
-        areFree &&= report !== null && !governs(report.set)
-        answered()
-      })
-    }
-    answered()
+      if (reports.every(report => report !== null && !governs(report.set)) && founder.isFoundingDue)
+        founder.handle({ type: 'found', last, members, shard: founder.shard?.describe() })
+    })
   }
 }

@@ -3,7 +3,8 @@
 import { LinkPool, PeerLink } from '../peers/links.ts'
 import type { Wiring } from '../replication/wiring.ts'
 import type { Event } from './core/events.ts'
-import { messageMax, type Request, requestText } from './messages.ts'
+import { messageMax, type Report, type Request, readReport, requestText } from './messages.ts'
+import type { Member } from './sync-set.ts'
 
 /** Most requests wait for an idle link, but each change of the set goes at once: one per slot, at worst. */
 const REQUESTS_MAX = 65_536
@@ -31,5 +32,16 @@ export class MemberLinks extends LinkPool<MemberLink> {
       link.textOf = message => requestText(message, store.text('deployment-id'), keyspace.state.now)
       return link
     })
+  }
+
+  /** Asks those servers for their reports, in the order of their answers. A silent one gives null. */
+  survey(from: Member, others: readonly Member[], done: (reports: (Report | null)[]) => void): void {
+    const reports: (Report | null)[] = []
+    if (others.length === 0) done(reports)
+    for (const member of others) {
+      this.to(member).ask({ kind: 'pre-vote', from, set: null }, text => {
+        if (reports.push(readReport(text ?? '')) === others.length) done(reports)
+      })
+    }
   }
 }

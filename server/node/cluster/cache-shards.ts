@@ -65,14 +65,16 @@ export function keepRecorded(
   let dueAt = Number.POSITIVE_INFINITY
   return () => {
     const { myself, now } = state
-    if (deployment.id === '' || !myself.isVoter || myself.ip === '') {
+    const { id, record: last } = deployment
+    const isComplete = (last?.members.length ?? 0) >= SHARD_NODES
+    if (id === '' || isComplete || !myself.isVoter || myself.ip === '') {
       dueAt = Number.POSITIVE_INFINITY
       return
     }
-    const { id, present, record: last } = deployment
+    const { present } = deployment
     const listed = last === null ? [] : tracked(last, present).members
     const added = present
-      .filter(node => listed.length < SHARD_NODES && !isAmong(listed, node))
+      .filter(node => !isAmong(listed, node))
       .map(({ id, host, port }) => ({ kind: 'server', role: 'voter', id, host: host || myself.ip, port }))
     dueAt = added.length > 0 ? Math.min(dueAt, now + waitMs) : Number.POSITIVE_INFINITY
     const nodes = 1 + state.peers().filter(node => node.shardId === myself.shardId).length
