@@ -89,7 +89,9 @@ function typed(words: string[]): string {
 
 /** The same for the words after `holdfast`, which may be any text. */
 export function commandLine(words: readonly string[]): string {
-  return typed(words.map(shellWord))
+  // A newline is not printed as it is, and `spelled` would take a quote for the start of a hint.
+  const escaped = (character: string): string => `'$'\\x${Buffer.from(character).toHex()}''`
+  return typed(words.map(word => shellWord(word).replace(/["`](?=holdfast )|\n/g, escaped)))
 }
 
 export function revertNote(command: string): string {

@@ -4,7 +4,6 @@ import { S3_ADDRESSINGS, S3_AUTHS } from '../../../server/config/directives/back
 import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import type { TargetFlags } from '../../core/flags/flags.ts'
 import { collect } from '../../core/flags/flags.ts'
-import { shellWord } from '../../core/output/hints.ts'
 
 export interface StoreFlags {
   readonly from?: string
@@ -33,10 +32,10 @@ export interface BackupsFlags extends TargetFlags, StoreFlags, MomentFlags {
   readonly force?: boolean
 }
 
-/** Those of these flags that were given, for another command line; each begins with a space. */
-export function flagsText(flags: StoreFlags, ...names: Exclude<keyof StoreFlags, 'quiet'>[]): string {
+/** Those of these flags that were given, for another command line. */
+export function flagWords(flags: StoreFlags, ...names: Exclude<keyof StoreFlags, 'quiet'>[]): string[] {
   const flagOf = (name: string): string => `--${lowerCase(name.replace(/[A-Z]/g, '-$&'))}`
-  return names.map(name => (flags[name] ? ` ${flagOf(name)} ${shellWord(flags[name])}` : '')).join('')
+  return names.flatMap(name => (flags[name] ? [flagOf(name), flags[name]] : []))
 }
 
 export function addStoreFlags(command: Command): Command {

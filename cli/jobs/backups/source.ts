@@ -14,11 +14,12 @@ import type { Target } from '../../core/connect/target.ts'
 import { attempt, sentence } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { LATEST, readTime } from '../../core/flags/times.ts'
+import { shellWord } from '../../core/output/hints.ts'
 import { warn } from '../../core/output/output.ts'
 import { primariesWith } from '../cluster/primaries.ts'
 import { catchUp } from './catch-up.ts'
 import { locateEntry } from './entry.ts'
-import { flagsText, type MomentFlags, type StoreFlags } from './flags.ts'
+import { flagWords, type MomentFlags, type StoreFlags } from './flags.ts'
 import type { StoreReader } from './joined-folders.ts'
 import { type History, Owners } from './owners.ts'
 import { type Holder, ServerDisks } from './server-disks.ts'
@@ -217,8 +218,8 @@ async function choose(
 
 /** The command that lists the same backups. */
 function listing(flags: StoreFlags): string {
-  const access = flagsText(flags, 's3Endpoint', 's3Region', 's3Addressing', 's3Auth', 'credentialsFile')
-  return `"holdfast backups${flagsText(flags, 'from', 'history')}${access}"`
+  const access = ['s3Endpoint', 's3Region', 's3Addressing', 's3Auth', 'credentialsFile'] as const
+  return `"holdfast ${['backups', ...flagWords(flags, 'from', 'history', ...access)].map(shellWord).join(' ')}"`
 }
 
 export async function prefer(

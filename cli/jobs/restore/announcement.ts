@@ -10,10 +10,10 @@ import { Mistake } from '../../core/errors/mistake.ts'
 import { timeText } from '../../core/flags/times.ts'
 import { randomHex, wallMs } from '../../core/io/ports.ts'
 import { until } from '../../core/operation/patience.ts'
-import { shellWord } from '../../core/output/hints.ts'
+import { commandLine } from '../../core/output/hints.ts'
 import { warn } from '../../core/output/output.ts'
 import type { Pin } from '../backups/choice.ts'
-import { flagsText } from '../backups/flags.ts'
+import { flagWords } from '../backups/flags.ts'
 import type { Destination } from './destination.ts'
 import { isSelection, overwrites, type RestoreFlags } from './flags.ts'
 import type { Opened, Origin } from './origin.ts'
@@ -112,16 +112,12 @@ export async function tellUndo(
   if (flags.quiet) return
   const { from, match, onlyDb } = flags
   const isOwnStore = (from ?? before.backup.location) === before.backup.location
-  const access = isOwnStore ? flagsText(flags, 's3Endpoint', 's3Auth', 'credentialsFile', 'keyFile') : ''
-  const at = `--at ${timeText(undoMs || before.timeMs)}${access}`
+  const access = isOwnStore ? flagWords(flags, 's3Endpoint', 's3Auth', 'credentialsFile', 'keyFile') : []
+  const at = ['--at', timeText(undoMs || before.timeMs), ...access]
   // After a selection, --replace would also take back what clients have written to other keys.
   if (!isSelection(flags))
-    return warn(`"holdfast restore --replace ${at}" undoes this, and all later writes.`)
-  // These characters would end the hint, and leave a command for other keys.
-  const escaped = (character: string): string => `'$'\\x${Buffer.from(character).toHex()}''`
-  const patterns = (match ?? [])
-    .map(each => ` --match ${shellWord(each).replace(/["`\n]/g, escaped)}`)
-    .join('')
-  const db = onlyDb === undefined ? '' : ` --only-db ${onlyDb}`
-  warn(`"holdfast restore ${at}${patterns}${db}" brings back what this overwrites.`)
+    return warn(`To undo this and all later writes: ${commandLine(['restore', '--replace', ...at])}`)
+  const patterns = (match ?? []).flatMap(each => ['--match', each])
+  const db = onlyDb === undefined ? [] : ['--only-db', `${onlyDb}`]
+  warn(`To bring back what this overwrites: ${commandLine(['restore', ...at, ...patterns, ...db])}`)
 }

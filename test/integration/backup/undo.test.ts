@@ -37,7 +37,7 @@ test('a flush is undone, and the same backup goes to a file and to a cluster', a
   expect(await ask(server, 'GET user:1')).toBe('wrong')
   const { err } = await holdfast(...some)
   expect(await ask(server, 'MGET user:1 other')).toEqual(['a', 'new'])
-  const [, undoAt] = /restore --at (\S+) --match 'user:\*' \S+" brings back/.exec(err) ?? []
+  const [, undoAt] = /overwrites: .* restore --at (\S+) --match 'user:\*' /.exec(err) ?? []
   await holdfast(...some.with(3, undoAt))
   expect(await ask(server, 'GET user:1')).toBe('wrong')
   await server.stop()
