@@ -24,11 +24,11 @@ interface Shell {
   readonly retention: Retention
   readonly shard: Shard | null
   readonly survivors: Survivors
+  readonly ticker: { keepTicking(): void }
   readonly world: { outsideScript(work: () => void): void }
   after(ms: number, work: () => void): void
   handle(event: Event): void
   hearClock(answer: Receipt, sentAt: number): void
-  keepTicking(): void
   recovered(lostSince: number): void
   refresh(state: QuorumState, set: SyncSet | null): void
   work(): void
@@ -114,7 +114,7 @@ export class Performer {
     this.shell.file.write(state, failure =>
       this.shell.world.outsideScript(() => {
         this.shell.handle({ type: 'saved', failure })
-        if (failure !== null) this.shell.keepTicking()
+        if (failure !== null) this.shell.ticker.keepTicking()
         this.shell.work()
       }),
     )

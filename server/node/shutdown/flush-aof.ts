@@ -3,6 +3,7 @@
 import type { Log } from '../../../shared/ports/log.ts'
 import type { Aof } from '../../persistence/aof/aof.ts'
 import { SUPERSEDED } from '../../persistence/aof/append-disk.ts'
+import { closeQuorum } from '../../quorum/lifecycle.ts'
 import type { Quorum } from '../../quorum/quorum.ts'
 import type { Replication } from '../../replication/replication.ts'
 import type { ShutdownStep } from '../../scheduler/shutdown-step.ts'
@@ -52,7 +53,7 @@ export function flushAof(
     }
     if (error === null) {
       aof.close(replication.place())
-      quorum.close()
+      closeQuorum(quorum)
       return true
     }
     log.warning(`Fail to fsync the AOF file: ${error}.`)

@@ -5,6 +5,7 @@
 
 import { loadUsers } from '../../../shared/acl/load-users.ts'
 import { FileError } from '../../../shared/ports/files.ts'
+import { loadQuorum, startQuorum } from '../../quorum/lifecycle.ts'
 import { type Task, waitFor } from '../../scheduler/task.ts'
 import type { GraphFile } from '../../search/graphs/graph-file.ts'
 import type { Sharing } from '../../shared-config/sharing.ts'
@@ -68,7 +69,7 @@ export function* startUp(parts: Parts, ports: NodePorts, hooks: StartHooks): Tas
   }
   parts.turns.begin()
   parts.sharing?.state.start(parts.quorum.governs)
-  parts.quorum.start(parts.persistence.startedFromSnapshot)
+  startQuorum(parts.quorum, parts.persistence.startedFromSnapshot)
   parts.deployment.review()
   parts.pairing.site?.review()
   parts.clusterMode?.start()
@@ -96,7 +97,7 @@ function* listen(parts: Parts, ports: NodePorts): Task {
   replication.takeRole()
   const { directory, sumFile } = parts.persistence.aof.files
   sumFile.read(directory)
-  check(quorum.load() ?? parts.deployment.load())
+  check(loadQuorum(quorum) ?? parts.deployment.load())
   parts.pairing.load()
   if (!isLost) check(yield* waitFor(resume => listeners.open(resume)))
   // Not earlier: that could overwrite the file of a server that already has the port.
