@@ -246,7 +246,6 @@ export class Deployment implements Roster {
   private maintain(): void {
     const { record, server } = this
     if (record === null || !server.authority.may('append') || mayBeReplaced(server)) return
-    if (!server.authority.leads && !this.cache?.isFounder) return
     const { present } = this
     const next = tracked(record, present)
     const refounds = this.cache?.isFounder && hasMajority(next, present)

@@ -52,7 +52,7 @@ export class Ticker {
     this.syncClock = syncClock
   }
 
-  /** Starts the timer if it is needed. Even without a sync set it runs after a failed save, to repeat that. */
+  /** Starts the timer if needed. Even without a sync set it runs after a failed save, to repeat that. */
   keepTicking(): void {
     const { quorum } = this
     const rests = quorum.state === 'off' && quorum.links.size === 0 && this.protocol.ctx.failure === null

@@ -219,7 +219,8 @@ async function choose(
 /** The command that lists the same backups. */
 function listing(flags: StoreFlags): string {
   const access = ['s3Endpoint', 's3Region', 's3Addressing', 's3Auth', 'credentialsFile'] as const
-  return `"holdfast ${['backups', ...flagWords(flags, 'from', 'history', ...access)].map(shellWord).join(' ')}"`
+  const words = ['backups', ...flagWords(flags, 'from', 'history', ...access)]
+  return `"holdfast ${words.map(shellWord).join(' ')}"`
 }
 
 export async function prefer(

@@ -317,7 +317,7 @@ async function inspect(
   if (unsupported !== '') warn(`Leaving out ${unsupported}.`)
   for (const what of contents.ignored) warn(`Leaving out ${what}.`)
   if (contents.metadata.some(({ kind }) => kind === 'migration')) {
-    const lack = `${file.path} was saved during a migration: keys of the moving slots may be incomplete or old.`
+    const lack = `${file.path} was saved during a migration: keys of its moving slots may be missing or old.`
     if (!partial) throw new Mistake(`${lack} To accept that, add --partial.`)
     warn(lack)
   }

@@ -33,7 +33,7 @@ export const rules: Rule[] = [
     'with a server that has only the record',
     /the read: expected '\$-1'/,
     [DEPLOYMENT, '!server.authority.leads && !refounds', 'false'],
-    [DEPLOYMENT, 'this.isConfirmed || refounds ? tracked', 'true ? tracked'],
+    [DEPLOYMENT, '!this.isConfirmed && !refounds', 'false'],
   ),
   rule(
     'a founder votes at once',

@@ -171,7 +171,7 @@ describe.skipIf(!hasOracles)('an import', () => {
   test('a format that the target lacks comes by commands, also with few rights', async () => {
     const old = await startServer('redis')
     await ask(redis, ...CLASSIC)
-    expect(await holdfast('import', url(redis, 'least'), at(old))).toEqual(EQUAL)
+    expect(await holdfast('import', url(redis, 'least'), at(old), '--unlocked')).toEqual(EQUAL)
     expect(await ask(old, 'DEBUG DIGEST')).toBe(await ask(redis, 'DEBUG DIGEST'))
     await old.stop()
   })

@@ -135,7 +135,9 @@ describe.skipIf(!hasOracles)('the safety of an import', () => {
     expect((await holdfast('check', url(redis, 'dump'))).out).toContain('"holdfast import" copies')
     await ask(ours, ['MSET', ...many(1000, n => [n, noise(20_000)])])
     await ask(redis, 'CONFIG SET maxmemory 16mb maxmemory-policy allkeys-lru')
-    expect(await holdfast('import', at(ours), at(redis), '--method', 'dump', '--rate', 500)).toEqual({
+    expect(
+      await holdfast('import', at(ours), at(redis), '--method', 'dump', '--rate', 500, '--unlocked'),
+    ).toEqual({
       code: 1,
       out: '',
       err: expect.stringContaining('has evicted'),

@@ -108,7 +108,9 @@ describe.skipIf(!hasOracles)('the verdict', () => {
   test('a target that cannot refuse writers, and loses compared keys, is not equal', async () => {
     await ask(ours, 'MSET a 1 b 2')
     const way = await afterComparisons(ours, () => ask(redis, 'FLUSHALL'))
-    expect(await holdfast('import', at(way), at(redis), '--method', 'dump', '--merge')).toMatchObject({
+    expect(
+      await holdfast('import', at(way), at(redis), '--method', 'dump', '--merge', '--unlocked'),
+    ).toMatchObject({
       code: 2,
       out: expect.stringContaining('lacks at least 2 keys'),
       err: expect.stringContaining('Comparing again'),
