@@ -30,12 +30,11 @@ test('it runs the first example, returns after its death, and is left out if its
   const port = await freePort()
   const url = `redis://127.0.0.1:${port}`
   const page = readFileSync(join(root, 'docs/applications.md'), 'utf8')
-  const example = /```js\n(.*?)```/s.exec(page)![1]!.replace('redis://127.0.0.1:16379', url)
-  expect(example).toContain(url)
+  const example = /```js\n(.*?)```/s.exec(page)![1]!
   const args = ['--input-type=module', '-e', example]
-  const visit = async () => (await promisify(execFile)(node, args, { cwd: root, env: {} })).stdout
+  const visit = async () => (await promisify(execFile)(node, args, { cwd: root, env: { REDIS_URL: url } })).stdout
 
-  const { said } = await up('plain', await flags(port))
+  const { said } = await up('plain', [...(await flags(port)), '--no-password'])
   expect(/\w+:\/\/\S+/.exec(said.out)![0]).toBe(url)
   expect(said.out).not.toContain('Clients ask the sentinels')
   expect(await visit()).toBe('1\n')
