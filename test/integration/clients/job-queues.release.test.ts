@@ -109,13 +109,16 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
   const queue = new JobQueue('Celery', `redis://127.0.0.1:${front}`)
   onTestFailed(() => console.log(queue.output))
   onTestFinished(() => queue.close())
-  queue.produce()
-  for (let restarts = 0; restarts < 16; restarts++) {
+  for (let round = 0; round < 8; round++) {
+    queue.produce()
     await worksOn(queue)
-    await proxies[restarts % 2].stop()
-    proxies[restarts % 2] = await start(restarts % 2)
+    for (const [n, proxy] of proxies.entries()) {
+      await proxy.stop()
+      proxies[n] = await start(n)
+    }
+    // On a busy machine the worker is slower than the producer, and its backlog would grow without end.
+    await catchesUp(queue, 0)
   }
-  await catchesUp(queue, await worksOn(queue))
   report(queue, 'after eight rolling restarts')
   expect(queue.account()).toMatchObject({ refused: [], missing: [], repeated: 0 })
 })

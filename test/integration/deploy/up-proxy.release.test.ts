@@ -32,7 +32,8 @@ test('it runs the first example, returns after its death, and is left out if its
   const page = readFileSync(join(root, 'docs/applications.md'), 'utf8')
   const example = /```js\n(.*?)```/s.exec(page)![1]!
   const args = ['--input-type=module', '-e', example]
-  const visit = async () => (await promisify(execFile)(node, args, { cwd: root, env: { REDIS_URL: url } })).stdout
+  const visit = async () =>
+    (await promisify(execFile)(node, args, { cwd: root, env: { REDIS_URL: url } })).stdout
 
   const { said } = await up('plain', [...(await flags(port)), '--no-password'])
   expect(/\w+:\/\/\S+/.exec(said.out)![0]).toBe(url)
