@@ -95,7 +95,8 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
   const front = await freePorts(3)
   const sentinelPorts = appliance.sentinels.map(({ port }) => port)
   const start = (n: number) => startProxy(sentinelPorts, { port: front + 1 + n })
-  const proxies = [await start(0), await start(1)]
+  // The worker begins with all its connections at one proxy; docs/proxy.md has the limit for two.
+  const proxies = [await start(0)]
   using _ = await startHaproxy(
     front,
     `listen redis
@@ -104,7 +105,7 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
       timeout connect 1s
       timeout client 1h
       timeout server 1h
-      ${proxies.map(({ port }) => `server at-${port} 127.0.0.1:${port}`).join('\n')}`,
+      ${[front + 1, front + 2].map(port => `server at-${port} 127.0.0.1:${port}`).join('\n')}`,
   )
   const queue = new JobQueue('Celery', `redis://127.0.0.1:${front}`)
   onTestFailed(() => console.log(queue.output))
@@ -112,6 +113,7 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
   for (let round = 0; round < 8; round++) {
     queue.produce()
     await worksOn(queue)
+    proxies[1] ??= await start(1)
     for (const [n, proxy] of proxies.entries()) {
       await proxy.stop()
       proxies[n] = await start(n)
