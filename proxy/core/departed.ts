@@ -18,6 +18,8 @@ import type { Trunks } from './trunks.ts'
 const KEPT_MAX = 65_536
 /** A connection without a login may send arguments of 16 KiB. */
 const PER_REQUEST = 16_384 / SECRET_CHARS
+/** By then a primary has forgotten the session's replies, or its shard has left the cluster. */
+const REPORTED_MS = 90_000
 const RETRY_MS = 20
 const LIMITS = { replyBytes: 4096, requests: 2 * KEPT_MAX }
 const PASSING = /^(TRYAGAIN|LOADING|BUSY|ERR max number)/
@@ -85,11 +87,8 @@ export class Departed {
   }
 
   /** Every second. */
-  review(holdMs: number): void {
-    const { reports, shard } = this
-    for (const report of reports) if (shard.now() - report.at > 2 * holdMs) reports.delete(report)
-    if (reports.size === 0) this.hangUp()
-    else this.messenger?.nudge()
+  review(): void {
+    this.messenger?.nudge()
   }
 
   private report(report: Report): void {
@@ -101,6 +100,8 @@ export class Departed {
 
   private sendAll(): void {
     const { primary, trunks } = this.shard
+    const oldest = this.shard.now() - REPORTED_MS
+    for (const report of this.reports) if (report.at < oldest) this.reports.delete(report)
     if (primary === null || this.reports.size === 0 || this.messenger !== null) return
     const dial: Dial = { connect: (_host, _port, events) => trunks.dial(primary, events) }
     this.messenger = new RespClient(dial, primary.host, primary.port, LIMITS, {

@@ -180,7 +180,7 @@ export class Shard implements Hub<Session> {
     const isNeeded = mustProbe || this.sessions.values().some(({ needsPrimary }) => needsPrimary)
     this.isLost = this.reach.isLost(isNeeded ? this.primary : null, now, holdMs)
     this.trunks.tick()
-    this.departed.review(holdMs)
+    this.departed.review()
     for (const session of this.sessions) session.tick(now, holdMs, this.isLost || now - this.upAt >= holdMs)
   }
 }

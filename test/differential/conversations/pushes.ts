@@ -3,7 +3,7 @@
  * Holdfast and on a real redis-server, which proves that their expectations are right.
  */
 import { test } from 'vitest'
-import { unsharded } from '../../support/servers.ts'
+import { direct } from '../../support/servers.ts'
 import type { Subject } from './subject.ts'
 
 export function pushes(subject: Subject): void {
@@ -65,7 +65,7 @@ export function pushes(subject: Subject): void {
       $""
     `))
 
-  unsharded('RESP3: pushes, also in a transaction that is not answered', () =>
+  direct('RESP3: pushes, also in a transaction that is not answered', () =>
     subject.converse(`
       a> HELLO 3
       /.*/
@@ -143,7 +143,7 @@ export function pushes(subject: Subject): void {
       +PONG
     `))
 
-  unsharded('lines of MONITOR are replies', () =>
+  direct('lines of MONITOR are replies', () =>
     subject.converse(`
       a> CLIENT REPLY OFF
       a> MONITOR

@@ -31,7 +31,7 @@ export const rules: Rule[] = [
   ]),
   rule('patterns have one order on all servers', 'still arrives by the other', WRONG, [
     'shared/pubsub/pubsub.ts',
-    "isCounted(kind) && matching.length > 1",
+    'isCounted(kind) && matching.length > 1',
     'false',
   ]),
   rule('a mark waits for the commit', 'when it is published again', WRONG, [
