@@ -149,7 +149,7 @@ export class Engine<Parts extends object = object> {
   endTurn(): void {
     this.timer.settle()
     if (this.timer.since >= this.time.nextMs) this.time.follow()
-    this.proxyLinks.feeds.work()
+    if (this.proxyLinks.hasProxies) this.proxyLinks.feeds.work()
     this.postponed.work()
     this.backpressure.throttle.work()
     this.largeReplies.work()

@@ -22,11 +22,6 @@ const HEAD_BYTES = 11
 const SESSION_BYTES_MAX = 2.5 * RECORDED_REPLY_MAX
 const BYTES_MAX = 256 << 20
 
-interface Part {
-  readonly kind: number
-  readonly body: Buffer
-}
-
 /** Adds a part, with the bytes that `fill` adds as its body. */
 export function addPart(to: ByteQueue, kind: number, number: number, fill: (to: ByteQueue) => void): void {
   const before = to.length
@@ -125,15 +120,5 @@ export class ReplyParts {
   clear(): void {
     this.sessions.clear()
     this.bytes = this.unusedBytes = 0
-  }
-
-  /** By the numbers of their requests. */
-  of(id: string): Map<number, Part[]> {
-    const { buf, start, end } = this.sessions.get(id) ?? new ByteQueue()
-    const parts = new Map<number, Part[]>()
-    visitParts(buf, start, end, (kind, number, from, to) => {
-      parts.getOrInsert(number, []).push({ kind, body: buf.subarray(from, to) })
-    })
-    return parts
   }
 }

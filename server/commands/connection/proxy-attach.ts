@@ -1,6 +1,7 @@
 /** The work of PROXY, which a server loads when the first proxy comes. */
 import { logIn, logInBy, logInByCertificate, logOut } from '../../../shared/acl/log-in.ts'
 import { hashOf } from '../../../shared/acl/user.ts'
+import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { clientState } from '../../../shared/client/client.ts'
 import { isLocal } from '../../../shared/client/local.ts'
@@ -16,13 +17,16 @@ import {
   SECRET_CHARS,
 } from '../../../shared/resp/proxy-protocol.ts'
 import { abandonment } from '../../../shared/resp/proxy-resends.ts'
+import { Feeds } from '../../engine/proxied/messages/feeds.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
+import type { ProxyLinks } from '../../engine/proxied/proxy-links.ts'
 import { MAY_LOG } from '../../engine/proxied/recorder.ts'
 import { Refusals } from '../../engine/proxied/refusals.ts'
-import { keyOf } from '../../engine/proxied/resends/abandoned.ts'
+import { AbandonedRequests, keyOf } from '../../engine/proxied/resends/abandoned.ts'
+import { Doubts } from '../../engine/proxied/resends/doubts.ts'
 import { EVERYTHING } from '../../log/commit.ts'
 import { followRecipe } from '../../log/recipe.ts'
-import { PART } from '../../log/reply-parts.ts'
+import { PART, visitParts } from '../../log/reply-parts.ts'
 import { ID_BYTES, type SessionTable } from '../../log/session-table.ts'
 import type { NodeContext } from '../../subsystems.ts'
 import { answerAboutShards, SHARD_VERBS } from './proxy-shards.ts'
@@ -35,6 +39,7 @@ const UNLOGGED_EFFECT = /^migrate$|\|kill$/
 
 export function runProxy(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
+  equip(node.replication.wiring.engine.proxyLinks)
   if (args.argc === 3 && args.is(1, 'SCRIPT') && client.link !== null) {
     if (server.busy !== null) return reply.error(server.busy)
     if (['eval', 'eval_ro', 'script|load'].some(name => mayRun(ctx, name)))
@@ -62,6 +67,14 @@ export function runProxy(ctx: NodeContext, args: Args): void {
   const error = refusal(ctx, wish) ?? attach(ctx, wish)
   // It tells the proxy that this process has not ended.
   if (error !== null) reply.error(error.startsWith('TRYAGAIN') ? `${error} (run ${server.runId})` : error)
+}
+
+function equip(links: ProxyLinks): void {
+  if (links.hasProxies) return
+  links.hasProxies = true
+  links.feeds = new Feeds(links.server, links.waiting)
+  links.abandoned = new AbandonedRequests(links.server)
+  links.doubts = new Doubts(links.server, links.open)
 }
 
 function idOf(secret: string): string {
@@ -273,7 +286,11 @@ function recover(
 
 /** Makes a session's large replies by their numbers, as far as the proxy can take them. */
 function largeReplies({ parts }: SessionTable, id: string): (n: number) => Uint8Array | null {
-  const byNumber = parts.of(id)
+  const { buf, start, end } = parts.sessions.get(id) ?? new ByteQueue()
+  const byNumber = new Map<number, { kind: number; body: Buffer }[]>()
+  visitParts(buf, start, end, (kind, number, from, to) => {
+    byNumber.getOrInsert(number, []).push({ kind, body: buf.subarray(from, to) })
+  })
   let room = RECOVERED_BYTES_MAX
   return number => {
     const own = byNumber.get(number) ?? []

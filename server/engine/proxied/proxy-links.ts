@@ -9,13 +9,12 @@ import type { Server } from '../server.ts'
 import type { Waiting } from '../waiting/waiting.ts'
 import { Batch } from './batch.ts'
 import { KeptLogins, type OpenSession } from './kept-logins.ts'
-import { Feeds } from './messages/feeds.ts'
+import type { Feeds } from './messages/feeds.ts'
 import { KeptNotifications } from './messages/kept-notifications.ts'
-import { AbandonedRequests } from './resends/abandoned.ts'
-import { Doubts, type Witness } from './resends/doubts.ts'
+import type { AbandonedRequests } from './resends/abandoned.ts'
+import type { Doubts, Witness } from './resends/doubts.ts'
 import { RunningRequest } from './running-request.ts'
 
-const KILLED_MAX = 65_536
 const TIDY_MS = 1000
 /** A proxy that has not come back for a session after so many seconds is gone: the usual `hold-timeout`. */
 const ABANDONED_S = 30
@@ -46,12 +45,14 @@ export class ProxyLinks {
   readonly server: Server
   readonly propagation: Propagation
   readonly waiting: Waiting
-  readonly feeds: Feeds
   readonly notifications: KeptNotifications
   readonly batch: Batch
   readonly keptLogins: KeptLogins
-  readonly abandoned: AbandonedRequests
-  readonly doubts: Doubts
+  /** These three are set with `hasProxies`, because their code is loaded when the first proxy comes. */
+  feeds!: Feeds
+  abandoned!: AbandonedRequests
+  doubts!: Doubts
+  hasProxies = false
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()
   /** The sessions that this server has last closed on purpose. */
@@ -72,9 +73,6 @@ export class ProxyLinks {
     this.waiting = waiting
     this.batch = new Batch(ctx.server, propagation)
     this.keptLogins = new KeptLogins(ctx.server)
-    this.abandoned = new AbandonedRequests(ctx.server)
-    this.doubts = new Doubts(ctx.server, this.open)
-    this.feeds = new Feeds(ctx.server, waiting)
     this.notifications = new KeptNotifications(ctx.server, propagation, this)
   }
 
@@ -82,16 +80,16 @@ export class ProxyLinks {
     const { busy, keyspace, replicationLog } = this.server
     const setId = this.reign.setId()
     if (busy !== null) return
-    this.feeds.cron()
+    if (this.hasProxies) this.feeds.cron()
     this.keptLogins.cron(this.open, this.killed)
-    if (this.feeds.subscribers.size > 0) this.numberMessages()
+    if (this.hasProxies && this.feeds.subscribers.size > 0) this.numberMessages()
     this.notifications.review()
     // Blocked connections, too, begin to record when quorum writes do.
     if (setId !== this.checkedIn) for (const link of this.open.values()) if (link.isStale()) link.dismiss()
     this.checkedIn = setId
     if (keyspace.state.steadyNow - this.tidiedAt < TIDY_MS) return
     for (const link of this.open.values()) link.tidy()
-    this.abandoned.prune()
+    if (this.hasProxies) this.abandoned.prune()
     if (++this.tidyings % SWEEP_S === 0) this.releaseAbandoned()
     this.tidiedAt = keyspace.state.steadyNow
     this.tidiedTo = replicationLog.end
@@ -117,15 +115,6 @@ export class ProxyLinks {
     const none = new Replies()
     none.restart(entry.last)
     return this.logAlone(id, none)
-  }
-
-  hasFingerprints(id: string): boolean {
-    return (this.server.sessionTable.entries.get(id)?.fingerprints.length ?? 0) > 0
-  }
-
-  noteKilled(id: string): void {
-    const { killed } = this
-    if (killed.add(id).size > KILLED_MAX) killed.delete(killed.values().next().value!)
   }
 
   /** Makes sure that the tables of all members reach back to this offset, even if no session ever writes. */

@@ -285,7 +285,7 @@ export class Recorder implements ReplyTap {
   /** Gives back the memory that a burst has left unused, and tells the members that no write is in doubt. */
   tidy(): void {
     const { spool } = this
-    const isDue = spool.unreleasedBytes >= RELEASED_MIN || this.links.hasFingerprints(this.id)
+    const isDue = spool.unreleasedBytes >= RELEASED_MIN || this.links.doubts.hasFingerprints(this.id)
     if (isDue && this.links.release(this.id, this.acked)) spool.unreleasedBytes = 0
     this.replies.bytes.shrink()
     spool.bytes.shrink()

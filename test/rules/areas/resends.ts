@@ -32,7 +32,7 @@ export const rules: Rule[] = [
   ]),
   rule('the primary passes that on to its replicas', 'when their proxy dies', /at the next primary/, [
     'server/engine/proxied/recorder.ts',
-    'this.links.hasFingerprints(this.id)',
+    'this.links.doubts.hasFingerprints(this.id)',
     'false',
   ]),
   rule('a request that has not run is cancelled', 'whose client has given up', /the runs: expected 1/, [

@@ -26,19 +26,23 @@ test.each([
   ['a planned failover', 'receipt', handOver],
   ['a planned failover without quorum writes', 'no', handOver],
 ] as const)('each expiry is heard once through %s', (_, mode, strike) => {
-  const it = start(mode, ['notify-keyspace-events Ex'])
+  const it = start(mode, ['notify-keyspace-events E$x'])
   const subscriber = it.connect(EXPIRED)
   const direct = new VirtualClient(it.world, it.servers[1].host)
-  direct.ask('PSUBSCRIBE __keyevent@0__:*')
+  direct.ask('SUBSCRIBE __keyevent@0__:set')
   expireInTurn(it)
   it.world.run(300)
   if (mode !== 'no') it.world.network.cut(it.servers[0].host, it.proxy.host)
   it.world.run(150)
+  // The next primary is at work before the subscriber is back.
+  for (const { host } of it.servers.slice(1)) it.world.network.cut(it.proxy.host, host)
   strike(it)
-  it.world.run(3000)
+  it.world.run(1200)
+  it.world.network.heal()
+  it.world.run(2000)
   expect(it.deployment.primaries[0]).not.toBe(it.servers[0])
   expect([subscriber.isClosed, heard(subscriber).sort()], 'the subscriber').toEqual([false, KEYS.toSorted()])
-  expect(heard(direct).length, 'a subscriber at a replica').toBe(new Set(heard(direct)).size)
+  expect(heard(direct).length, 'a subscriber at a replica').toBe(KEYS.length)
 })
 
 test.each([

@@ -87,6 +87,9 @@ test('a connection ends with its epoch', () => {
   const [old] = socketsOf(it, first, it.proxy)
   old.pause(true)
   client.send('INCR n')
+  world.run(10)
+  // Its cancellation is lost.
+  old.peer.write = () => true
   cutOff(it, first, [...others, ...deployment.sentinels])
   world.runUntil(() => client.replies.length > 0)
   // No sentinel closes the connection, and no new attachment does.

@@ -37,6 +37,7 @@ export class AbandonedRequests {
 
   constructor(server: Server) {
     this.server = server
+    for (const [name] of server.metadata.entries(KIND)) this.index(name)
     server.metadata.listen(KIND, names => {
       for (const name of names) this.index(name)
     })

@@ -40,6 +40,10 @@ export class Doubts {
     return this.sessions.size > 0
   }
 
+  hasFingerprints(id: string): boolean {
+    return (this.server.sessionTable.entries.get(id)?.fingerprints.length ?? 0) > 0
+  }
+
   /** A session has lost its connection. If its client has had its replies, they are in no doubt. */
   disconnected(id: string, acked: number): void {
     const entry = this.server.sessionTable.entries.get(id)
