@@ -185,7 +185,7 @@ describe('CLIENT', () => {
       [...say(`CLIENT LIST ${filters}`).matchAll(/^id=(\d+)/gm)].map(match => Number(match[1]))
     const [second, third, fourth] = [room.connect(), room.connect(), room.connect()]
     Object.assign(second, { name: 'worker', libName: 'lib', libVersion: '1.2', db: 3 })
-    Object.assign(third, { addr: '[::1]:77', laddr: '10.0.0.1:6379', user: 'other' })
+    Object.assign(third, { addr: '[::1]:77', shownLaddr: '10.0.0.1:6379', user: 'other' })
     third.set(clientState.multi | clientState.subscribed)
     fourth.addr = '/tmp/redis.sock:0'
     room.now += 5000
