@@ -104,10 +104,10 @@ export class Trial {
     return until(() => this.desk.shell(status).then(() => undefined, String), 120_000)
   }
 
-  /** Until each application has had further jobs confirmed. */
-  private async work(more = 20): Promise<void> {
+  /** Until each application has had so many jobs confirmed, or else some further ones. */
+  private async work(least = 0): Promise<void> {
     for (const each of this.applications) {
-      const wanted = each.lines('accepted').length + more
+      const wanted = least || each.lines('accepted').length + 20
       await until(
         () => (each.lines('accepted').length < wanted ? `${each.name} does not work` : undefined),
         300_000,
@@ -139,13 +139,13 @@ export class Trial {
 
   async finish(): Promise<Account[]> {
     const { applications } = this
-    await this.work(JOBS - Math.min(...applications.map(each => each.lines('accepted').length)))
+    await this.work(JOBS)
     writeFileSync('STOP', '')
     await until(() => applications.find(({ hasStopped }) => !hasStopped)?.name)
     const redis = new Redis(this.url)
     const accounts = (): Promise<Account[]> => Promise.all(applications.map(each => each.account(redis)))
     // What has not run by then is lost.
-    await until(async () => (await accounts()).find(({ lost }) => lost > 0)?.name).catch(() => {})
+    await until(async () => (await accounts()).find(({ lost }) => lost > 0)?.name, 15_000).catch(() => {})
     return accounts()
   }
 }

@@ -15,6 +15,11 @@ function rule(name: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
 }
 
 export const rules: Rule[] = [
+  rule('a blocking pop is exempt too', 'goes to the next', /the jobs/, [
+    REMEDY,
+    "name !== 'xreadgroup'",
+    'false',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',

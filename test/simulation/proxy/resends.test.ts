@@ -99,6 +99,17 @@ test('only a new connection of the same host and user resends, before it has see
   expect(resend(it, ['GET other', 'INCR n'], 'CLIENT SETNAME app')).toEqual(['$-1', ':1'])
 })
 
+test('a job that was popped for a worker that has given up goes to the next', () => {
+  const it = start()
+  const worker = connect(it, 'RPUSH jobs a b')
+  abandon(it, ['BLPOP jobs 2'])
+  const jobs = [worker.ask('BLPOP jobs 2'), worker.ask('BLPOP jobs 2')]
+  expect(
+    jobs.map(reply => reply.at(-1)),
+    'the jobs',
+  ).toEqual(['a', 'b'])
+})
+
 test('go-redis resends on any connection of its pool', () => {
   const it = start()
   const pooled = connect(it, 'CLIENT SETINFO LIB-NAME go-redis(,go1.26)', 'GET n')

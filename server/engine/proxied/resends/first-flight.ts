@@ -11,7 +11,7 @@ import type { ProxyLinks } from '../proxy-links.ts'
 import { MAY_LOG } from '../recorder.ts'
 import { type Abandoned, keyOf } from './abandoned.ts'
 import { Fingerprints } from './fingerprint.ts'
-import { isPlain, isRisky, remedyFor } from './remedy.ts'
+import { isPlain, isRisky, isWorkersPop, remedyFor } from './remedy.ts'
 
 const RESENDS_IN_POOL = /^go-redis\b/
 const DOOMED = clientState.dirtyCas | clientState.dirtyExec
@@ -45,7 +45,9 @@ export class FirstFlight {
   /** The request is about to run. Returns true if it has got its reply instead. */
   answers(entry: CommandEntry, args: Args): boolean {
     const { client } = this
-    const earlier = this.mayBeResend(entry, args) ? this.match(entry, args) : null
+    const isCandidate =
+      this.mayBeResend(entry, args) || (isWorkersPop(entry) && !this.links.abandoned.isEmpty)
+    const earlier = isCandidate ? this.match(entry, args) : null
     const isAnswered = earlier !== null && this.remedy(entry, args, earlier)
     this.hasStrayed ||= earlier?.isLast ?? (entry.keys.any || entry.name === 'exec')
     if (!this.hasEnded && this.hasStrayed && client.parser.unparsed() === 0) {
@@ -83,8 +85,12 @@ export class FirstFlight {
         digestOf(client.db, client.resp3, [...queued, args]),
       )
     }
-    const earlier = abandoned.isEmpty ? null : abandoned.take(key(), this.sentBefore)
-    const left = earlier === null && doubts.exist ? doubts.take(this.fingerprints.of(entry, args)) : null
+    const sentBefore = isWorkersPop(entry) ? Number.POSITIVE_INFINITY : this.sentBefore
+    const earlier = abandoned.isEmpty ? null : abandoned.take(key(), sentBefore)
+    const left =
+      earlier === null && this.sentBefore > 0 && doubts.exist
+        ? doubts.take(this.fingerprints.of(entry, args))
+        : null
     if (left === null || !isRisky(this.requestsOf(entry, args))) return earlier
     // By way of the log, so that the error has a trailer, and is repeated if it is lost too.
     abandoned.keep(key(), '', { sentAt: 0, offset: -1, isLast: left === 0, reply: UNKNOWN })

@@ -39,6 +39,11 @@ export function isPlain({ entry: { name }, args }: Queued): boolean {
   return PLAIN.has(name) && (name !== 'set' || !hasWord(args, 3, /^(NX|GET|IF.*)$/))
 }
 
+/** What such a pop has taken for a worker that has given up may go to any worker that asks the same. */
+export function isWorkersPop({ flags, name }: CommandEntry): boolean {
+  return (flags & flagBit.blocking) !== 0 && name !== 'xreadgroup' && TAKES.has(name)
+}
+
 /** Whether a second run would write again, or get a reply that misleads. */
 export function mindsRepetition(entry: CommandEntry, args: Args): boolean {
   const { flags, name } = entry
