@@ -106,8 +106,7 @@ export abstract class SessionFront implements ConnectionEvents {
   }
 
   get willAnswer(): boolean {
-    const { count, next, opaqueFrom } = this.requests
-    return this.phase === 'live' && this.awaitsReply && next?.kind !== 'blocking' && count < opaqueFrom
+    return this.phase === 'live' && this.awaitsReply && !this.isBlocked && !this.isOpaque
   }
 
   /** Its requests wait only for its first connection. */
@@ -198,7 +197,7 @@ export abstract class SessionFront implements ConnectionEvents {
     const upstream = this.phase === 'live' ? this.upstream : null
     this.isFlushDue = false
     if (this.phase === 'closed' || this.gate?.closes()) return
-    if (this.relay !== null && requests.count >= requests.opaqueFrom) return this.close('state')
+    if (this.relay !== null && this.isOpaque) return this.close('state')
     if (outcomes.waitsInVain) return this.close('unknown-outcome')
     this.restoration.noteBlocking()
     if (this.replies.bytes.length > 0) {
@@ -230,9 +229,8 @@ export abstract class SessionFront implements ConnectionEvents {
   }
 
   private finish(): void {
-    const { answered, count, next, opaqueFrom } = this.requests
-    if (answered === count && count < opaqueFrom) return this.close(this.ending!)
-    const mayTakeForEver = next?.kind === 'blocking' || count >= opaqueFrom
+    if (!this.awaitsReply && !this.isOpaque) return this.close(this.ending!)
+    const mayTakeForEver = this.isBlocked || this.isOpaque
     if (this.isHalfClosed || (this.ending === 'drain' && !mayTakeForEver)) return
     // An element that the server has popped meanwhile still arrives.
     this.isHalfClosed = true

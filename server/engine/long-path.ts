@@ -14,11 +14,10 @@ import type { Backpressure } from './buffers/backpressure.ts'
 import type { Closing } from './closing.ts'
 import type { MeasuredEngine, Router } from './router.ts'
 import type { Server } from './server.ts'
-import { enqueue } from './transaction.ts'
+import { DOOMED, enqueue } from './transaction.ts'
 import type { Postponed } from './waiting/postponed.ts'
 
 const { blocked, postponed, replySkip, replySkipNext, master } = clientState
-const DOOMED = clientState.dirtyExec | clientState.dirtyCas
 
 /** The engine, as far as this path needs it. */
 interface Engine extends MeasuredEngine {

@@ -16,6 +16,9 @@ const SPARE_BYTES = 512
 const SPARES_PER_QUEUE = 16
 const SPARES_MAX = 1024
 
+/** EXEC will refuse the transaction of a client with one of these states. */
+export const DOOMED: number = clientState.dirtyExec | clientState.dirtyCas
+
 const spares: Args[] = []
 
 /** Keeps a request for EXEC. It counts against client-query-buffer-limit, unless our primary sent it. */

@@ -64,7 +64,7 @@ export function logInByCertificate(
   now: number,
 ): void {
   if (names.length === 0) return
-  const user = names.map(name => users.get(name)).find(each => each?.enabled)
+  const user = certifiedUser(users, names)
   if (user !== undefined) {
     proofs.set(client, CERTIFICATE)
     logIn(client, user)
@@ -72,6 +72,11 @@ export function logInByCertificate(
     const refused = { reason: 'tls-cert', context: 'toplevel', object: '', user: names[0]! } as const
     users.log.add({ ...refused, client: describeClient(client, now, 0) }, now)
   }
+}
+
+/** The user whom the names in a certificate log in. */
+export function certifiedUser(users: Users, names: readonly string[]): User | undefined {
+  return names.map(name => users.get(name)).find(each => each?.enabled)
 }
 
 /** Sets the connection's user. */

@@ -1,5 +1,5 @@
 /** The work of PROXY, which a server loads when the first proxy comes. */
-import { logIn, logInBy, logInByCertificate, logOut } from '../../../shared/acl/log-in.ts'
+import { certifiedUser, logIn, logInBy, logInByCertificate, logOut } from '../../../shared/acl/log-in.ts'
 import { hashOf } from '../../../shared/acl/user.ts'
 import { ByteQueue } from '../../../shared/bytes/byte-queue.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
@@ -108,7 +108,7 @@ function abandon(ctx: NodeContext, json: string): void {
   const entry = left.ticket.split(':')[0] === setId ? server.sessionTable.entries.get(id) : undefined
   const replies = entry?.after(left.answered, largeReplies(server.sessionTable, id)) ?? []
   const names = left.names[server.store.text('tls-auth-clients-user') as 'CN' | 'URI'] ?? []
-  const user = left.user || (names.find(name => host.users.get(name)?.enabled) ?? 'default')
+  const user = left.user || (certifiedUser(host.users, names)?.name ?? 'default')
   for (const [number, digest] of left.requests) {
     if (entry === undefined || number > entry.last) break
     links.abandoned.keep(keyOf(setId, left.addr, user, digest), `${id}${number}`, {

@@ -80,7 +80,7 @@ export const rules: Rule[] = [
     'a library that resends on any connection of its pool is exempt from those two',
     'of its pool',
     /the reply/,
-    [FLIGHT, 'RESENDS_IN_POOL.test(this.client.libName)', 'false'],
+    [FLIGHT, "this.client.libName.startsWith('go-redis')", 'false'],
   ),
   rule('a reply is given if the keys have not changed since', CHANGED, /a script/, [
     REMEDY,

@@ -2,19 +2,17 @@
  * The requests of a connection that may be resends: those that it sends before it has seen a reply about
  * data. Some libraries resend on any connection of their pool, so theirs never ends.
  */
-import { type Client, clientState, type Queued } from '../../../../shared/client/client.ts'
+import type { Client, Queued } from '../../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { digestOf } from '../../../../shared/resp/proxy-resends.ts'
-import { endTransaction } from '../../transaction.ts'
+import { DOOMED, endTransaction } from '../../transaction.ts'
 import type { ProxyLinks } from '../proxy-links.ts'
 import { MAY_LOG } from '../recorder.ts'
 import { type Abandoned, keyOf } from './abandoned.ts'
 import { Fingerprints } from './fingerprint.ts'
 import { isPlain, isRisky, isWorkersPop, remedyFor } from './remedy.ts'
 
-const RESENDS_IN_POOL = /^go-redis\b/
-const DOOMED = clientState.dirtyCas | clientState.dirtyExec
 const NOT_AGAIN = 'ERR This request has not run again: an equal one has run on a connection that has ended'
 const UNKNOWN: Uint8Array = Buffer.alloc(0)
 
@@ -53,13 +51,17 @@ export class FirstFlight {
     if (!this.hasEnded && this.hasStrayed && client.parser.unparsed() === 0) {
       this.hasEnded = true
       this.openedAt = 0
-      this.isOver = !RESENDS_IN_POOL.test(client.libName)
+      this.isOver = !this.resendsInPool
     }
     return isAnswered
   }
 
   private get sentBefore(): number {
-    return RESENDS_IN_POOL.test(this.client.libName) ? Number.POSITIVE_INFINITY : this.openedAt
+    return this.resendsInPool ? Number.POSITIVE_INFINITY : this.openedAt
+  }
+
+  private get resendsInPool(): boolean {
+    return this.client.libName.startsWith('go-redis')
   }
 
   private mayBeResend(entry: CommandEntry, args: Args): boolean {

@@ -28,6 +28,7 @@ const PLAIN = setOf('set setex psetex mset del unlink')
 const IDEMPOTENT = setOf(`
   ${[...PLAIN].join(' ')} ${EXPIRES} setnx msetnx hset hmset hsetnx hdel sadd srem zadd zrem pfadd setbit xack
   xdel geoadd json.set flushdb flushall`)
+const CONDITION_INITIALS = [...Buffer.from('NGIngi')]
 const OF_ALL_KEYS = setOf('flushdb flushall swapdb')
 /** The log is not read further. */
 const SCANNED_MAX = 2 << 20
@@ -36,7 +37,13 @@ const found = new FoundKeys()
 
 /** Whether it simply runs again if it comes alone. */
 export function isPlain({ entry: { name }, args }: Queued): boolean {
-  return PLAIN.has(name) && (name !== 'set' || !hasWord(args, 3, /^(NX|GET|IF.*)$/))
+  return PLAIN.has(name) && (name !== 'set' || !isConditional(args))
+}
+
+/** Whether a SET has NX, GET, or one of IFEQ and its kin. No other option or time has their initials. */
+function isConditional({ argc, buf, off }: Args): boolean {
+  for (let i = 3; i < argc; i++) if (CONDITION_INITIALS.includes(buf[off[i]!]!)) return true
+  return false
 }
 
 /** What such a pop has taken for a worker that has given up may go to any worker that asks the same. */
@@ -47,7 +54,7 @@ export function isWorkersPop({ flags, name }: CommandEntry): boolean {
 /** Whether a second run would write again, or get a reply that misleads. */
 export function mindsRepetition(entry: CommandEntry, args: Args): boolean {
   const { flags, name } = entry
-  if (name === 'set') return args.argc > 3 && !isPlain({ entry, args })
+  if (name === 'set') return isConditional(args)
   return (flags & MAY_LOG) !== 0 && (name === 'setnx' || !isIdempotent({ entry, args }))
 }
 
