@@ -94,7 +94,7 @@ export const rules: Rule[] = [
   ]),
   rule('an addition or a pop gets its reply also after a change', CHANGED, /the others/, [
     REMEDY,
-    'ADDS.has(entry.name) || TAKES.has(entry.name)',
+    'ADDS.has(each.entry.name) || TAKES.has(each.entry.name)',
     'false',
   ]),
   rule('an addition that has been undone gets the error', CHANGED, /an addition that is undone/, [

@@ -138,6 +138,18 @@ test('after a change of its keys, a request gets its reply only if that is still
   expect(runs(it)).toBe(2)
 })
 
+test('a removal is no pop: it gets no stale reply, and it undoes an addition', () => {
+  const it = start()
+  const capped = ['MULTI', 'LPUSH recent a', 'LTRIM recent 0 9', 'EXEC']
+  const lines = ['LTRIM long 0 0', 'LREM jobs 0 a', 'RPUSH cancelled a', 'RPUSH cleared a', ...capped]
+  abandon(it, lines, 'RPUSH long a b', 'RPUSH jobs a b')
+  const changes = ['RPUSH long c', 'RPUSH jobs a', 'LREM cancelled 0 a', 'LTRIM cleared 1 0']
+  for (const line of [...changes, 'LPUSH recent b', 'LTRIM recent 0 0']) it.ask(line)
+  const replies = resend(it, lines)
+  expect(replies.slice(0, 4)).toEqual([NOT_AGAIN, NOT_AGAIN, NOT_AGAIN, NOT_AGAIN])
+  expect(replies.at(-1), 'a capped list').toBe('*2\r\n:1\r\n+OK')
+})
+
 test('an addition is refused if the backlog no longer tells whether it has been undone', () => {
   const it = start()
   abandon(it, ['RPUSH list a'])

@@ -19,10 +19,14 @@ const EXPIRES = 'expire pexpire expireat pexpireat persist'
 const ADDS = setOf(`
   incr incrby incrbyfloat decr decrby hincrby hincrbyfloat zincrby lpush rpush lpushx rpushx xadd append
   sadd zadd pfadd publish spublish ${EXPIRES}`)
-/** What they take is given to one client, whoever that is. The last four are also how a log has them. */
+/** What they take is given to one client, whoever that is. */
 const TAKES = setOf(`
   lpop rpop lmpop lmove lmovem rpoplpush blpop brpop blmpop blmove blmovem brpoplpush spop zpopmin zpopmax
-  zmpop bzpopmin bzpopmax bzmpop xreadgroup xack xtrim ltrim lrem xclaim xgroup|setid xgroup|createconsumer`)
+  zmpop bzpopmin bzpopmax bzmpop xreadgroup xack`)
+/** A log has XREADGROUP as these. */
+const DELIVERIES = setOf('xclaim xgroup|setid xgroup|createconsumer')
+/** Beside an addition, they keep a list or a stream short. */
+const TRIMS = setOf('ltrim xtrim')
 /** To run them twice leaves what one run would. The reply of the first few tells nothing that matters. */
 const PLAIN = setOf('set setex psetex mset del unlink')
 const IDEMPOTENT = setOf(`
@@ -87,11 +91,13 @@ export function remedyFor(
   const namesKeys = writes.every(each => keysOf(each).length > 0 || each.entry.name.endsWith('publish'))
   if (isWhole && later?.every(each => namesKeys && !concerns(each, keys))) return 'answer'
   if (writes.every(isIdempotent)) return 'run'
-  if (!writes.every(({ entry }) => ADDS.has(entry.name) || TAKES.has(entry.name))) return 'refuse'
   const added = new Set(writes.filter(({ entry }) => ADDS.has(entry.name)).flatMap(keysOf))
-  return added.size > 0 && (later?.some(each => undoes(each) && concerns(each, added)) ?? true)
-    ? 'refuse'
-    : 'answer'
+  const caps = (write: Queued): boolean => TRIMS.has(write.entry.name) && concerns(write, added)
+  if (!writes.every(each => ADDS.has(each.entry.name) || TAKES.has(each.entry.name) || caps(each)))
+    return 'refuse'
+  const isCapped = writes.some(caps)
+  const isUndone = later?.some(each => undoes(each, isCapped) && concerns(each, added)) ?? true
+  return added.size > 0 && isUndone ? 'refuse' : 'answer'
 }
 
 function isIdempotent({ entry: { name }, args }: Queued): boolean {
@@ -99,9 +105,14 @@ function isIdempotent({ entry: { name }, args }: Queued): boolean {
   return IDEMPOTENT.has(name) && (name !== 'set' || !hasWord(args, 3, /^GET$/))
 }
 
-/** For a command of the log, which has INCRBYFLOAT as SET with KEEPTTL, and its like for a hash as HSETEX. */
-function undoes({ entry: { name }, args }: Queued): boolean {
-  return !ADDS.has(name) && !TAKES.has(name) && !(/^h?set/.test(name) && hasWord(args, 2, /^KEEPTTL$/))
+/**
+ * For a command of the log, which has INCRBYFLOAT as SET with KEEPTTL, its like for a hash as HSETEX, and the
+ * trimming of an XADD as XTRIM.
+ */
+function undoes({ entry: { name }, args }: Queued, isCapped: boolean): boolean {
+  if (TRIMS.has(name)) return name === 'ltrim' && !isCapped
+  if (ADDS.has(name) || TAKES.has(name) || DELIVERIES.has(name)) return false
+  return !(/^h?set/.test(name) && hasWord(args, 2, /^KEEPTTL$/))
 }
 
 function concerns(write: Queued, keys: ReadonlySet<string>): boolean {
