@@ -6,6 +6,8 @@ import { PATIENCE_MS } from '../../shared/resp/proxy-resends.ts'
 
 /** Timeouts are whole seconds. So near to one, a reply and the client's close could cross; ms. */
 const [BEFORE_TIMEOUT, AFTER_TIMEOUT] = [20, 80]
+/** The shortest timeout that a library adds to that of a blocking request. */
+const TIMEOUT_MS = 1000
 /** A timeout may have ended in a pause of the proxy that is so long. Then it first reads for a while. */
 const PAUSE_MS = 900
 const WAKING_MS = 20
@@ -67,6 +69,11 @@ export class Patience {
     this.quietAt = this.clock.now()
   }
 
+  /** Whether a timeout may have ended, or is about to. @param blockMs see `delayMs` */
+  isOverdue(blockMs: number): boolean {
+    return this.waitedMs - blockMs + BEFORE_TIMEOUT >= TIMEOUT_MS
+  }
+
   /**
    * For how long a reply is held back, until the client has either left or is still waiting.
    * @param blockMs see `Notified`; libraries add their timeout to it
@@ -74,7 +81,7 @@ export class Patience {
   delayMs(blockMs: number): number {
     const now = this.clock.now()
     const sinceMs = now - this.quietAt - blockMs + BEFORE_TIMEOUT
-    const restMs = sinceMs < 1000 ? 0 : BEFORE_TIMEOUT + AFTER_TIMEOUT - (sinceMs % 1000)
+    const restMs = sinceMs < TIMEOUT_MS ? 0 : BEFORE_TIMEOUT + AFTER_TIMEOUT - (sinceMs % 1000)
     return Math.max(restMs, this.clock.wakefulness.wakingMs(now))
   }
 }

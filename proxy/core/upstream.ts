@@ -39,8 +39,8 @@ export interface Welcome {
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
 export interface UpstreamEvents {
-  /** For how long what arrives now has to wait. */
-  readonly delayMs: number
+  /** Bytes have come. Returns for how many ms they have to wait. It may close the connection. */
+  arriving(): number
   /** Null from a server without PROXY: Redis or Valkey. */
   attached(welcome: Welcome | null): void
   received(chunk: Uint8Array, n: number): void
@@ -65,7 +65,7 @@ export class Upstream {
   private isLoopback = false
   /** Null once it is attached. */
   private parser: ReplyParser | null = null
-  /** The events that wait for `delayMs`. */
+  /** The events that wait; see `arriving`. */
   private delayed: (() => void)[] | null = null
   private readonly hub: { readonly ports: ProxyPorts; readonly trunks: Trunks }
   private readonly wish: Attachment
@@ -94,7 +94,8 @@ export class Upstream {
       },
       data: (chunk, n) => {
         if (!isCurrent()) return
-        const delayMs = this.delayed === null ? this.events.delayMs : 0
+        const delayMs = this.delayed === null ? this.events.arriving() : 0
+        if (this.isClosed) return
         if (delayMs > 0) this.delay(delayMs)
         if (this.delayed === null) return this.take(chunk, n)
         const copy = copyOf(chunk, 0, n)

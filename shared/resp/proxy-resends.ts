@@ -29,8 +29,15 @@ export interface Abandonment extends Infer<typeof abandonment> {}
 
 /** Of a request, or of a transaction from after MULTI to EXEC. Equal ones would get replies of one form. */
 export function digestOf(db: number, isResp3: boolean, requests: readonly Args[]): string {
-  const bytes = requests.map(args => encodeRequest(Array.from({ length: args.argc }, (_, i) => args.view(i))))
+  const bytes = requests.map(args => encodeRequest(wordsOf(args)))
   return hexDigest(Buffer.concat([Buffer.from(`${db} ${isResp3}`), ...bytes]))
+}
+
+/** A worker with weighted queues names them in a new order each time. */
+function wordsOf(args: Args): Uint8Array[] {
+  const words = Array.from({ length: args.argc }, (_, i) => args.view(i))
+  if (!args.is(0, 'BRPOP') && !args.is(0, 'BLPOP')) return words
+  return [words[0]!, ...words.slice(1, -1).sort(Buffer.compare), words.at(-1)!]
 }
 
 export function hexDigest(bytes: Uint8Array): string {

@@ -20,6 +20,16 @@ export const rules: Rule[] = [
     "name !== 'xreadgroup'",
     'false',
   ]),
+  rule('its keys may come in any order', 'goes to the next', /the jobs/, [
+    'shared/resp/proxy-resends.ts',
+    '.sort(Buffer.compare)',
+    '',
+  ]),
+  rule("the proxy gives up for Ruby's library", 'timed out without closing', /the workers/, [
+    'proxy/core/session.ts',
+    'this.isBlocked && this.mayHaveLeftUnnoticed',
+    'false',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',
@@ -127,7 +137,7 @@ export const rules: Rule[] = [
   ),
   rule('a late reply is held back around each whole second', 'has just ended', /the reply/, [
     PATIENCE,
-    'sinceMs < 1000',
+    'sinceMs < TIMEOUT_MS',
     'true',
   ]),
   rule('a proxy that wakes reads before it writes', 'has left meanwhile', /the runs/, [

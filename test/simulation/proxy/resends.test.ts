@@ -102,12 +102,35 @@ test('only a new connection of the same host and user resends, before it has see
 test('a job that was popped for a worker that has given up goes to the next', () => {
   const it = start()
   const worker = connect(it, 'RPUSH jobs a b')
-  abandon(it, ['BLPOP jobs 2'])
-  const jobs = [worker.ask('BLPOP jobs 2'), worker.ask('BLPOP jobs 2')]
+  abandon(it, ['BLPOP jobs urgent 2'])
+  const jobs = [worker.ask('BLPOP urgent jobs 2'), worker.ask('BLPOP jobs urgent 2')]
   expect(
     jobs.map(reply => reply.at(-1)),
     'the jobs',
   ).toEqual(['a', 'b'])
+})
+
+test("no job goes to a worker of Ruby's library that may have timed out without closing", () => {
+  const it = start()
+  const { proxy, servers, world } = it
+  const named = connect(it, 'CLIENT SETINFO LIB-NAME redis-client(sidekiq_v8)', 'RPUSH jobs a b c d e')
+  const [nameless, held, other, cli] = [connect(it, 'GET n'), connect(it, 'GET n'), connect(it), connect(it)]
+  other.ask('GET n')
+  it.unheard(named, 'brpop jobs 0.2')
+  it.unheard(nameless, 'brpop jobs 0.2')
+  it.unheard(other, 'BRPOP jobs 0.2')
+  it.unheard(cli, 'brpop jobs 0.2')
+  for (const { host } of servers) world.network.cut(proxy.host, host)
+  held.send('brpop jobs 0.2')
+  servers[0].losePower()
+  world.run(1500)
+  world.network.heal()
+  world.run(500)
+  const lastOf = (client: VirtualClient) => (client.isClosed ? 'closed' : client.replies.at(-1).at(-1))
+  const outcomes = [named, nameless, held, other, cli].map(lastOf)
+  expect(outcomes, 'the workers').toEqual(['closed', 'closed', 'closed', 'c', 'b'])
+  const next = connect(it, 'GET n')
+  expect([0, 1, 2].map(() => next.ask('brpop jobs 0.2').at(-1)).sort()).toEqual(['a', 'd', 'e'])
 })
 
 test('go-redis resends on any connection of its pool', () => {
