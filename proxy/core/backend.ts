@@ -2,6 +2,7 @@
 import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
+import type { Departed } from './departed.ts'
 import type { ClientOrigin, GuestGate } from './hub.ts'
 import type { Notices, Notified } from './notices.ts'
 import type { Common } from './shard.ts'
@@ -36,8 +37,8 @@ export interface Backend {
   readonly isKnown: boolean
   /** The sentinels, or the nodes of the cluster, that answer. */
   readonly connected: number
-  /** A primary has still to hear of sessions that have ended. */
-  readonly isOwing: boolean
+  /** One for each shard. */
+  readonly departures: readonly Departed[]
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
   accept(client: Accepted, origin: ClientOrigin): Guest

@@ -4,6 +4,7 @@
  * - Some have ended after QUIT, in a blocking command, or between two primaries. Their entries would fill the
  *   servers' tables, and push out those of idle clients. Their last writes would also be in doubt.
  * - The clients of others have given up on requests that may have run, and may send them again.
+ * - Yet others are about to end, because the proxy stops (`drain.ts`).
  */
 import type { Dial } from '../../shared/ports/dial.ts'
 import { RespClient } from '../../shared/resp/client.ts'
@@ -35,7 +36,8 @@ interface Shard {
 interface Report {
   /** When the session's requests were sent, or when it ended. */
   readonly at: number
-  readonly about: Omit<Abandonment, 'ageMs'> | string
+  readonly verb: 'ABANDON' | 'CLOSING' | 'FORGET'
+  argument(ageMs: number): string
 }
 
 export class Departed {
@@ -65,7 +67,11 @@ export class Departed {
   }
 
   abandon(session: Omit<Abandonment, 'ageMs'>, sentAt: number): void {
-    this.report({ at: sentAt, about: session })
+    this.report({ at: sentAt, verb: 'ABANDON', argument: ageMs => JSON.stringify({ ...session, ageMs }) })
+  }
+
+  announce(hosts: readonly string[]): void {
+    this.report({ at: this.shard.now(), verb: 'CLOSING', argument: () => hosts.join(' ') })
   }
 
   /** The primary may have failed. */
@@ -83,7 +89,10 @@ export class Departed {
   /** Ten times a second. */
   tick(): void {
     const { secrets, shard } = this
-    while (secrets.length > 0) this.report({ at: shard.now(), about: secrets.splice(-PER_REQUEST).join('') })
+    while (secrets.length > 0) {
+      const some = secrets.splice(-PER_REQUEST).join('')
+      this.report({ at: shard.now(), verb: 'FORGET', argument: () => some })
+    }
   }
 
   /** Every second. */
@@ -114,17 +123,16 @@ export class Departed {
   }
 
   private send(report: Report): void {
-    const { about, at } = report
+    const { argument, at, verb } = report
     const answered = (reply: Reply): void => {
       if (this.accepts(reply) && this.reports.delete(report) && this.reports.size === 0) this.hangUp()
     }
-    if (typeof about === 'string') return this.messenger?.ask(['PROXY', 'FORGET', about], answered)
     const [user, password] = this.shard.ports.logins().server
-    if (!this.isLoggedIn && password !== '')
-      this.messenger?.ask(authRequest(user, password), reply => this.accepts(reply))
-    this.isLoggedIn = true
-    const json = JSON.stringify({ ...about, ageMs: Math.ceil(this.shard.now() - at) })
-    this.messenger?.ask(['PROXY', 'ABANDON', json], answered)
+    if (verb !== 'FORGET' && !this.isLoggedIn) {
+      if (password !== '') this.messenger?.ask(authRequest(user, password), reply => this.accepts(reply))
+      this.isLoggedIn = true
+    }
+    this.messenger?.ask(['PROXY', verb, argument(Math.ceil(this.shard.now() - at))], answered)
   }
 
   /** Any other error is final: the server is of an earlier release, or does not believe this proxy. */

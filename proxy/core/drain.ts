@@ -6,17 +6,23 @@
  * 2. Pops that are still blocked are taken back. If one has got a job meanwhile, the party is not quiet.
  * 3. Each connection closes when it is at rest: it awaits no reply, and is in no transaction.
  *
+ * The party may have further connections at other proxies. So from shortly before step 2 until its last
+ * connection has closed, the primaries are told to give it no jobs (`pop-holds.ts` of the server).
+ *
  * A party that is never quiet, such as all clients behind a load balancer, takes these steps by the clock.
  *
  * If the listening socket outlives the process, a client that connects now can be served only here or by the
  * successor, which starts after our end. So we accept until step 3, and all clients are one party.
  */
 import type { Accepted } from '../../shared/ports/network.ts'
+import { hostOf } from '../../shared/resp/proxy-resends.ts'
 import type { Guest } from './backend.ts'
 import { Gate } from './gate.ts'
 
 export const DRAIN_TICK_MS = 20
 const QUIET_MS = 500
+/** The primaries are told so long before step 2, and again at that interval. */
+const ANNOUNCED_MS = 200
 /** Step 3 begins after this time at the latest, or after that share of `drain-timeout`. */
 const PATIENCE_MS = 3000
 const PATIENCE_SHARE = 0.7
@@ -38,6 +44,9 @@ interface Party {
   /** Outlasts the connection that has set it. */
   activeAt: number
   isClosing: boolean
+  /** Those of its connections, and when the primaries were last told of them. */
+  readonly hosts: Set<string>
+  announcedAt: number
 }
 
 export class Drain {
@@ -64,7 +73,13 @@ export class Drain {
   }
 
   private partyAt(address: string): Party {
-    return this.parties.getOrInsert(address, { gates: new Set(), activeAt: -QUIET_MS, isClosing: false })
+    return this.parties.getOrInsertComputed(address, () => ({
+      gates: new Set(),
+      activeAt: -QUIET_MS,
+      isClosing: false,
+      hosts: new Set(),
+      announcedAt: -ANNOUNCED_MS,
+    }))
   }
 
   private stopListening(): void {
@@ -77,6 +92,7 @@ export class Drain {
     const party = this.partyAt(this.listening.isInherited ? '' : (client.remoteHost ?? ''))
     guest.gate = gate
     party.gates.add(gate)
+    party.hosts.add(hostOf(client.addr))
     client.onClose(() => {
       gate.look()
       party.activeAt = Math.max(party.activeAt, gate.activeAt)
@@ -84,12 +100,25 @@ export class Drain {
     })
   }
 
-  tick(): void {
+  /** Returns the hosts of which the primaries have to be told now. */
+  tick(): string[] {
+    const hosts: string[] = []
     for (const party of this.parties.values()) {
       if (!party.isClosing) this.settle(party)
+      if (this.mustAnnounce(party)) {
+        party.announcedAt = this.now()
+        for (const host of party.hosts) hosts.push(host)
+      }
       if (party.isClosing) this.markDue(party)
       for (const gate of party.gates) gate.act()
     }
+    return hosts
+  }
+
+  private mustAnnounce({ activeAt, announcedAt, gates, isClosing }: Party): boolean {
+    const now = this.now()
+    const isNear = isClosing || now + ANNOUNCED_MS >= Math.min(activeAt + QUIET_MS, this.lateAt - QUIET_MS)
+    return isNear && now - announcedAt >= ANNOUNCED_MS && gates.values().some(({ isClosed }) => !isClosed)
   }
 
   private settle(party: Party): void {

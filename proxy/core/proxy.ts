@@ -135,10 +135,12 @@ export class ProxyNode implements Host {
     ports.timers.after(drainMs, () => ports.exit(0))
     let overAt: number | undefined
     ports.timers.every(DRAIN_TICK_MS, () => {
-      draining.tick()
+      const closing = draining.tick()
+      if (closing.length > 0) for (const departed of backend.departures) departed.announce(closing)
       if (!draining.isOver) return
       overAt ??= this.now()
-      if (!backend.isOwing || this.now() - overAt >= REPORT_MS) ports.exit(0)
+      if (!backend.departures.some(({ isOwing }) => isOwing) || this.now() - overAt >= REPORT_MS)
+        ports.exit(0)
     })
   }
 

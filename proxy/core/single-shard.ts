@@ -2,6 +2,7 @@
 import type { ConfigStore } from '../../shared/config/store.ts'
 import type { Accepted } from '../../shared/ports/network.ts'
 import type { Backend, Host } from './backend.ts'
+import type { Departed } from './departed.ts'
 import { FirstLogin } from './first-login.ts'
 import type { ClientOrigin } from './hub.ts'
 import type { Sentinels } from './sentinels.ts'
@@ -62,8 +63,8 @@ export class SingleShard implements Backend {
     return this.sentinels.connected
   }
 
-  get isOwing(): boolean {
-    return this.shard.departed.isOwing
+  get departures(): Departed[] {
+    return [this.shard.departed]
   }
 
   get lacksTrunks(): boolean {

@@ -27,6 +27,10 @@ export const abandonment = record({
 })
 export interface Abandonment extends Infer<typeof abandonment> {}
 
+export function hostOf(addr: string): string {
+  return addr.slice(0, addr.lastIndexOf(':'))
+}
+
 /** Of a request, or of a transaction from after MULTI to EXEC. Equal ones would get replies of one form. */
 export function digestOf(db: number, isResp3: boolean, requests: readonly Args[]): string {
   const bytes = requests.map(args => encodeRequest(wordsOf(args)))

@@ -8,6 +8,7 @@ import type { ShardProxy } from '../../../shared/replication/briefing.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { type Address, addressesOf } from '../../config/directives.ts'
 import type { Backend, Host } from '../backend.ts'
+import type { Departed } from '../departed.ts'
 import type { ClientOrigin } from '../hub.ts'
 import { Membership } from '../membership.ts'
 import { Dispatcher } from './dispatcher.ts'
@@ -90,8 +91,8 @@ export class Cluster implements Backend, Shards {
     return new Set(isAnyWaiting ? this.sessions.values().filter(({ isWaiting }) => isWaiting) : [])
   }
 
-  get isOwing(): boolean {
-    return this.map.shards.values().some(({ departed }) => departed.isOwing)
+  get departures(): Departed[] {
+    return [...this.map.shards.values()].map(({ departed }) => departed)
   }
 
   get unreadiness(): string | null {

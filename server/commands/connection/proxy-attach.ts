@@ -18,6 +18,7 @@ import {
 } from '../../../shared/resp/proxy-protocol.ts'
 import { abandonment } from '../../../shared/resp/proxy-resends.ts'
 import { Feeds } from '../../engine/proxied/messages/feeds.ts'
+import { PopHolds } from '../../engine/proxied/pop-holds.ts'
 import { ProxyLink } from '../../engine/proxied/proxy-link.ts'
 import type { ProxyLinks } from '../../engine/proxied/proxy-links.ts'
 import { MAY_LOG } from '../../engine/proxied/recorder.ts'
@@ -36,6 +37,11 @@ const ADDRESS = /^[\d[/][!-~]{0,200}:\d+$/
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
 const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
+/** What only a proxy that may run PROXY can report. */
+const REPORTS = new Map([
+  ['ABANDON', abandon],
+  ['CLOSING', holdPops],
+])
 
 export function runProxy(ctx: NodeContext, args: Args): void {
   const { client, node, reply, server } = ctx
@@ -55,9 +61,10 @@ export function runProxy(ctx: NodeContext, args: Args): void {
     client.link.expectedSlots = args.text(2)
     return reply.ok()
   }
-  const abandons = args.argc === 3 && args.is(1, 'ABANDON')
-  if ((abandons || SHARD_VERBS.includes(args.keyword(1))) && client.link === null) {
-    if (mayRun(ctx, 'proxy')) return abandons ? abandon(ctx, args.text(2)) : answerAboutShards(ctx, args)
+  const verb = args.keyword(1)
+  const tell = args.argc === 3 ? REPORTS.get(verb) : undefined
+  if ((tell !== undefined || SHARD_VERBS.includes(verb)) && client.link === null) {
+    if (mayRun(ctx, 'proxy')) return tell ? tell(ctx, args.text(2)) : answerAboutShards(ctx, args)
     const isAnonymous = client.has(clientState.unauthenticated)
     return reply.error(isAnonymous ? errors.noAuth : `NOPERM User ${client.user} may not run PROXY`)
   }
@@ -75,6 +82,7 @@ function equip(links: ProxyLinks): void {
   links.feeds = new Feeds(links.server, links.waiting)
   links.abandoned = new AbandonedRequests(links.server)
   links.doubts = new Doubts(links.server, links.open)
+  links.popHolds = new PopHolds(links.server)
 }
 
 function idOf(secret: string): string {
@@ -120,6 +128,12 @@ function abandon(ctx: NodeContext, json: string): void {
   }
   links.end(id)
   awaitCommit(ctx)
+  reply.ok()
+}
+
+/** A proxy that stops is about to close connections of these hosts. */
+function holdPops({ node, reply }: NodeContext, hosts: string): void {
+  node.replication.wiring.engine.proxyLinks.popHolds.add(hosts.split(' '))
   reply.ok()
 }
 

@@ -11,6 +11,7 @@ import { Batch } from './batch.ts'
 import { KeptLogins, type OpenSession } from './kept-logins.ts'
 import type { Feeds } from './messages/feeds.ts'
 import { KeptNotifications } from './messages/kept-notifications.ts'
+import type { PopHolds } from './pop-holds.ts'
 import type { AbandonedRequests } from './resends/abandoned.ts'
 import type { Doubts, Witness } from './resends/doubts.ts'
 import { RunningRequest } from './running-request.ts'
@@ -48,10 +49,11 @@ export class ProxyLinks {
   readonly notifications: KeptNotifications
   readonly batch: Batch
   readonly keptLogins: KeptLogins
-  /** These three are set with `hasProxies`, because their code is loaded when the first proxy comes. */
+  /** These four are set with `hasProxies`, because their code is loaded when the first proxy comes. */
   feeds!: Feeds
   abandoned!: AbandonedRequests
   doubts!: Doubts
+  popHolds!: PopHolds
   hasProxies = false
   /** By the IDs of their sessions. */
   readonly open: Map<string, Link> = new Map()

@@ -95,8 +95,7 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
   const front = await freePorts(3)
   const sentinelPorts = appliance.sentinels.map(({ port }) => port)
   const start = (n: number) => startProxy(sentinelPorts, { port: front + 1 + n })
-  // The worker begins with all its connections at one proxy; docs/proxy.md has the limit for two.
-  const proxies = [await start(0)]
+  const proxies = [await start(0), await start(1)]
   using _ = await startHaproxy(
     front,
     `listen redis
@@ -113,7 +112,6 @@ test('Celery behind HAProxy loses and repeats no job in rolling restarts of two 
   for (let round = 0; round < 8; round++) {
     queue.produce()
     await worksOn(queue)
-    proxies[1] ??= await start(1)
     for (const [n, proxy] of proxies.entries()) {
       await proxy.stop()
       proxies[n] = await start(n)

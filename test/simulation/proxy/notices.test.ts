@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { start as startShards } from '../shard-proxy/start.ts'
 import { VirtualClient } from '../world/client.ts'
+import { ProxyMachine } from '../world/proxy-machine.ts'
 import { start } from './start.ts'
 
 const ON = 'CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type'
@@ -136,6 +137,27 @@ describe.each([
       ':1',
       ':1',
     ])
+  })
+
+  test('a worker gets no job through another proxy while its connection here closes', () => {
+    const { ask, connectFrom, proxy, world } = scene()
+    const other = new ProxyMachine(world, '10.0.3.2', [])
+    other.config = proxy.config
+    other.boot()
+    world.run(2000)
+    const subscriber = connectFrom('10.0.4.2', 'SUBSCRIBE control')
+    const [worker, stranger] = ['10.0.4.2', '10.0.4.3'].map(
+      host => new VirtualClient(world, other.host, 6379, host),
+    )
+    worker.send('BRPOP {b}jobs 0')
+    stranger.send('BRPOP {b}others 0')
+    proxy.shutDown()
+    world.runUntil(() => subscriber.client.isClosed)
+    for (const queue of ['jobs', 'others']) ask(`RPUSH {b}${queue} 1`)
+    world.run(100)
+    expect([worker.replies.length, stranger.replies.length]).toEqual([0, 1])
+    world.run(1000)
+    expect(worker.replies.map(reply => reply.at(-1))).toEqual(['1'])
   })
 
   test('a client that is never quiet has a reply to all that has run, and its transactions end first', () => {

@@ -3,7 +3,7 @@
  * metadata for a few seconds, so that any primary can answer a resend, and only one.
  */
 import { latin1, latin1Bytes } from '../../../../shared/bytes/text.ts'
-import { hexDigest } from '../../../../shared/resp/proxy-resends.ts'
+import { hexDigest, hostOf } from '../../../../shared/resp/proxy-resends.ts'
 import type { Server } from '../../server.ts'
 
 /** An entry's name is its key, a blank, and what makes it unique. Its value is as in `keep`. */
@@ -24,10 +24,6 @@ export interface Abandoned {
 /** What a request has in common with its resend. Offsets and replies are those of one sync set. */
 export function keyOf(setId: string, addr: string, user: string, digest: string): string {
   return hexDigest(latin1Bytes(`${setId} ${hostOf(addr)} ${digest} ${user}`))
-}
-
-export function hostOf(addr: string): string {
-  return addr.slice(0, addr.lastIndexOf(':'))
 }
 
 export class AbandonedRequests {

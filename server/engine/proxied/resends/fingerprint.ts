@@ -9,7 +9,7 @@ import { latin1Bytes } from '../../../../shared/bytes/text.ts'
 import type { Client } from '../../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
-import { hostOf } from './abandoned.ts'
+import { hostOf } from '../../../../shared/resp/proxy-resends.ts'
 import { mindsRepetition } from './remedy.ts'
 
 /** Of a longer argument, so many bytes count at each end. */
