@@ -69,6 +69,7 @@ type RareCommand =
   | 'runHotkeysGet'
   | 'runHotkeysStart'
   | 'runMemoryScan'
+  | 'runPfselftest'
   | 'runRestoreChunk'
   | 'runRestoreFinish'
   | 'runSlotStats'

@@ -1,10 +1,10 @@
 /** The commands on HyperLogLogs. */
 import type { Command } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import { pfadd } from './pfadd.ts'
 import { pfcount } from './pfcount.ts'
 import { pfdebug } from './pfdebug.ts'
 import { pfmerge } from './pfmerge.ts'
 import { pfselftest } from './pfselftest.ts'
 
-export const hyperloglogCommands: Command<ServerContext>[] = [pfadd, pfcount, pfdebug, pfmerge, pfselftest]
+export const hyperloglogCommands: Command<NodeContext>[] = [pfadd, pfcount, pfdebug, pfmerge, pfselftest]
