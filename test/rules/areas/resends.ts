@@ -30,6 +30,11 @@ export const rules: Rule[] = [
     'this.isBlocked && this.mayHaveLeftUnnoticed',
     'false',
   ]),
+  rule('an equal write that is not committed yet is waited for too', 'before its commit', /the runs/, [
+    'server/engine/proxied/resends/doubts.ts',
+    'this.owedMs(id) >= QUIET_MS + now - sentAt',
+    'false',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',
@@ -127,7 +132,7 @@ export const rules: Rule[] = [
     'a request that equals a write in doubt waits for the word of that proxy',
     'primary later',
     /the reply/,
-    [FLIGHT, 'doubts.holds(this.fingerprints.of(entry, args))', 'false'],
+    [FLIGHT, 'doubts.holds(this.fingerprints.of(entry, args), this.client.lastInteraction)', 'false'],
   ),
   rule(
     'a proxy tells a new primary of the sessions that have just ended',

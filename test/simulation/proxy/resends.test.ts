@@ -258,6 +258,24 @@ test('the writes of quiet clients are in no doubt when their proxy dies', () => 
   expect(connect(other).ask('INCR m'), 'at the next primary').toBe(':2')
 })
 
+test('a write whose proxy is cut off before its commit does not run twice', () => {
+  const it = start('durable', ['quorum-timeout 5000'])
+  const { proxy, servers, world } = it
+  const other = { ...it, proxy: secondProxy(it) }
+  const first = connect(it)
+  for (const server of servers) server.disk.syncMs = 1500
+  it.unheard(first, 'INCR n')
+  world.network.cut(proxy.host, servers[0].host)
+  world.run(500)
+  first.close()
+  const second = connect(other)
+  second.send('INCR n')
+  world.run(200)
+  world.network.heal()
+  world.runUntil(() => second.replies.length > 0)
+  expect(second.replies, 'the runs').toEqual([':1'])
+})
+
 test('a write that waits for its quorum is in no doubt', () => {
   const it = start('durable', ['quorum-timeout 5000'])
   const { servers, world } = it

@@ -17,8 +17,10 @@ const REVIEW_MS = 100
 
 /** The connection of a session. */
 export interface Witness {
-  /** For how long it has owed an acknowledgement of the reply with that number, and could have given it. */
+  /** For how long it has been silent without acknowledging the reply with that number, and unhindered. */
   owesMs(number: number): number
+  /** Its replies wait for a quorum, or for the disk. */
+  readonly awaitsCommit: boolean
 }
 
 export class Doubts {
@@ -52,16 +54,23 @@ export class Doubts {
     else this.reviewedAt = Number.NEGATIVE_INFINITY
   }
 
-  /** Whether a request with that fingerprint has to wait. */
-  holds(fingerprint: number): boolean {
-    const now = this.server.keyspace.state.steadyNow
-    const ages = this.find(fingerprint).map(id => now - this.awaitedAt.getOrInsert(id, now))
-    return ages.some(age => age < AWAITED_MS)
+  /**
+   * Whether a request with that fingerprint has to wait. No word can come before the equal write is
+   * committed, but the request's own reply could not leave sooner. Later writes do not count, or it might
+   * wait for ever.
+   */
+  holds(fingerprint: number, sentAt: number): boolean {
+    const { now, steadyNow } = this.server.keyspace.state
+    return this.find(fingerprint).some(id =>
+      this.awaitsCommit(id)
+        ? this.owedMs(id) >= QUIET_MS + now - sentAt
+        : steadyNow - this.awaitedAt.getOrInsert(id, steadyNow) < AWAITED_MS,
+    )
   }
 
   /** Ends the doubt about one write. Returns how many its session has left, or null if there was none. */
   take(fingerprint: number): number | null {
-    const [id] = this.find(fingerprint)
+    const id = this.find(fingerprint).find(each => !this.awaitsCommit(each))
     if (id === undefined) return null
     const { fingerprints } = this.server.sessionTable.entries.get(id)!
     fingerprints.splice(fingerprints.indexOf(fingerprint), 1)
@@ -75,13 +84,17 @@ export class Doubts {
   }
 
   private isInDoubt(id: string): boolean {
-    const { confirmation, sessionTable } = this.server
-    const entry = sessionTable.entries.get(id)
-    if (entry === undefined || entry.fingerprints.length === 0) return false
-    const link = this.open.get(id)
-    if (link === undefined) return true
-    const owedMs = entry.offset < confirmation.commit.offset ? link.owesMs(entry.last) : 0
+    if (!this.hasFingerprints(id)) return false
+    const owedMs = this.open.has(id) ? this.owedMs(id) : QUIET_MS
     return owedMs >= QUIET_MS && owedMs < QUIET_MAX_MS
+  }
+
+  private owedMs(id: string): number {
+    return this.open.get(id)!.owesMs(this.server.sessionTable.entries.get(id)!.last)
+  }
+
+  private awaitsCommit(id: string): boolean {
+    return this.open.get(id)?.awaitsCommit === true
   }
 
   private review(): void {

@@ -37,7 +37,8 @@ export class FirstFlight {
   /** Whether the request has to wait until a proxy has said what became of an equal one. */
   mustWait(entry: CommandEntry, args: Args): boolean {
     const { doubts } = this.links
-    return this.mayBeResend(entry, args) && doubts.exist && doubts.holds(this.fingerprints.of(entry, args))
+    if (!doubts.exist || !this.mayBeResend(entry, args)) return false
+    return doubts.holds(this.fingerprints.of(entry, args), this.client.lastInteraction)
   }
 
   /** The request is about to run. Returns true if it has got its reply instead. */
