@@ -22,6 +22,8 @@ export interface Guest extends ConnectionEvents, Notified {
   refused(error: string): void
   /** Takes no more requests, and closes when those in flight are answered. Its gate ends the socket. */
   drain(): void
+  /** Its client has timed out, so what has not run is cancelled. See `Abandonment` for the parameter. */
+  giveUp(isPooled: boolean): void
   /** The proxy is over its budget. */
   evict(): void
 }

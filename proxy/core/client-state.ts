@@ -2,6 +2,7 @@
 import { type Args, keywordOf } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import { INVALIDATIONS } from '../../shared/tracking/messages.ts'
+import { RedissonWatch } from './habits.ts'
 import { Holdings } from './holdings.ts'
 import type { Notable } from './notable.ts'
 
@@ -17,6 +18,7 @@ const SURVIVES_RESET = /^(LIB-|CAPA)/
 export class ClientState {
   readonly holdings: Holdings
   isResp3 = false
+  readonly redisson: RedissonWatch
   isWatching = false
   subscribed = 0
   /** The selected database. */
@@ -52,6 +54,7 @@ export class ClientState {
   constructor(now: () => number) {
     this.now = now
     this.holdings = new Holdings(now)
+    this.redisson = new RedissonWatch(this, now)
   }
 
   get hasLogin(): boolean {

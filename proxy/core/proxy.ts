@@ -175,7 +175,10 @@ export class ProxyNode implements Host {
     this.wakefulness.wakingMs(now)
     backend.tick(now, holdMs, isReview)
     this.headStart?.tick(now, backend.isKnown)
-    for (const { notices } of backend.sessions) notices.tick(now, holdMs, this.numbering)
+    for (const guest of backend.sessions) {
+      if (guest.state.redisson.hasTimedOut(guest.awaitsReply)) guest.giveUp(true)
+      else guest.notices.tick(now, holdMs, this.numbering)
+    }
     if (isReview) {
       freeSpares()
       for (const session of budget.excess(backend.sessions)) session.evict()

@@ -138,6 +138,7 @@ export class Requests {
         this.lastGapAt = -1
       }
       if (found !== REQUEST) break
+      this.state.redisson.heard(parser.args)
       this.complete(parser.args, end - parser.unparsed())
       if (this.count >= this.opaqueFrom) this.lastGapAt = end - parser.unparsed()
     }

@@ -202,6 +202,7 @@ export abstract class SessionFront implements ConnectionEvents {
     this.restoration.noteBlocking()
     if (this.replies.bytes.length > 0) {
       if (!this.replies.isBetweenValues) this.notices.sending()
+      this.state.redisson.served()
       flow.toClient(upstream)
     }
     if (upstream?.address === this.hub.primary) {
@@ -258,11 +259,11 @@ export abstract class SessionFront implements ConnectionEvents {
     return isWaiting && !this.requests.hasMuted && this.ending !== 'client' && this.patience.isExhausted
   }
 
-  /** Its client has timed out, so what has not run is cancelled. */
-  giveUp(): void {
+  /** See `Guest`. */
+  giveUp(isPooled = false): void {
     if (this.phase === 'closed') return
     this.upstream?.close(true)
-    this.reportDoubts()
+    this.reportDoubts(isPooled)
     this.outcomes.resumeToken = ''
     this.close('client')
   }
@@ -270,7 +271,7 @@ export abstract class SessionFront implements ConnectionEvents {
   /**
    * The client will get no replies to the requests that may have run. The primary keeps them for a resend.
    */
-  private reportDoubts(): void {
+  private reportDoubts(isPooled = false): void {
     const { hub, origin, outcomes, requests, secret } = this
     const { answered, opaqueFrom, sent } = requests
     const digests =
@@ -278,7 +279,7 @@ export abstract class SessionFront implements ConnectionEvents {
     if (digests.length === 0) return
     const { addr, names } = origin
     const session = { secret, ticket: outcomes.resumeToken, answered, addr, names, user: this.state.user }
-    hub.departed.abandon({ ...session, requests: digests }, hub.now() - this.patience.waitedMs)
+    hub.departed.abandon({ ...session, requests: digests, isPooled }, hub.now() - this.patience.waitedMs)
     outcomes.resumeToken = ''
     this.wasRecorded = false
   }

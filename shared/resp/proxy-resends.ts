@@ -3,7 +3,7 @@
  * (docs/internals/resends.md).
  */
 import { sha1Into } from '../bytes/sha1.ts'
-import { anyString, count, type Infer, listOf, pairsOf, record } from '../replication/schema.ts'
+import { anyString, count, flag, type Infer, listOf, pairsOf, record } from '../replication/schema.ts'
 import type { Args } from './args.ts'
 import { encodeRequest } from './request.ts'
 
@@ -22,6 +22,8 @@ export const abandonment = record({
   names: record({ CN: listOf(anyString), URI: listOf(anyString) }),
   /** The age of the requests. */
   ageMs: count,
+  /** A script may be sent again on any connection. */
+  isPooled: flag,
   /** The number and the digest of each request without a reply. A transaction has the number of its EXEC. */
   requests: pairsOf(count, anyString),
 })

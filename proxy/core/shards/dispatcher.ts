@@ -158,6 +158,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
         input.parser.authenticated = this.isLoggedIn
         const args = input.peek()
         if (args === null || !router.take(args)) break
+        this.state.redisson.heard(args)
         shards.host.stats.requests++
         this.redirects = 0
       }
@@ -183,6 +184,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     if (output.bytes.length > 0) {
       this.notices.sending()
       this.patience.served()
+      this.state.redisson.served()
     }
     output.sendTo(this.client)
     flow.adjust()
@@ -388,13 +390,13 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     // long after the application has given up on them.
     if (this.ending === 'client' && ++this.endedS > 1 && (this.legs.all().some(isHeld) || this.stuckS > 0))
       this.close({ reason: 'client', trouble: '' })
-    else if (this.stuckS * 1000 >= holdMs) this.giveUp()
+    else if (this.stuckS * 1000 >= holdMs) this.endHold()
     else if (shards.isKnown && shards.view!.idleS > 0 && this.idleS > shards.view!.idleS)
       this.close({ reason: 'server', trouble: '' })
     this.redirect = ''
   }
 
-  private giveUp(): void {
+  private endHold(): void {
     const { isKnown, unreadiness } = this.shards
     const error = isKnown ? undefined : `MASTERDOWN The proxy knows no shards (${unreadiness})`
     this.close({ reason: 'hold-timeout', trouble: isKnown ? this.redirect : unreadiness!, error })
@@ -431,7 +433,17 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   /** For a client that leaves; see `SessionFront.hasGivenUp`. */
   private noticeTimeout(): void {
     const isWaiting = this.isBusy && this.ending !== 'client' && this.client.pending() === 0
-    if (isWaiting && this.patience.isExhausted) this.close({ reason: 'client', trouble: '' }, true)
+    if (isWaiting && this.patience.isExhausted) this.giveUp(false)
+  }
+
+  giveUp(isPooled: boolean): void {
+    this.abandonCalls(isPooled)
+    this.close({ reason: 'client', trouble: '' })
+  }
+
+  /** The client may send the requests without a reply again. */
+  private abandonCalls(isPooled: boolean): void {
+    for (const leg of this.legs.all()) if (leg.calls.length > 0) leg.giveUp(isPooled)
   }
 
   refused(error: string): void {
@@ -444,12 +456,11 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.client.destroy()
   }
 
-  /** @param mayResend the client may send the requests without a reply again */
-  close(ending: Ending, mayResend: boolean = ending.reason !== 'client'): void {
+  close(ending: Ending): void {
     if (this.isClosed) return
     this.isClosed = true
     this.ending = ending.reason
-    if (mayResend) for (const leg of this.legs.all()) if (leg.calls.length > 0) leg.giveUp()
+    if (ending.reason !== 'client') this.abandonCalls(false)
     this.legs.dropAll()
     this.client.cork?.()
     this.notices.sending()

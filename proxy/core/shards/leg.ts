@@ -88,9 +88,9 @@ export class Leg implements Peer, Relay {
     this.session.drain()
   }
 
-  giveUp(): void {
+  giveUp(isPooled: boolean): void {
     this.isClosed = true
-    this.session.giveUp()
+    this.session.giveUp(isPooled)
   }
 
   close(): void {

@@ -120,7 +120,7 @@ function abandon(ctx: NodeContext, json: string): void {
   for (const [number, digest] of left.requests) {
     if (entry === undefined || number > entry.last) break
     links.abandoned.keep(keyOf(setId, left.addr, user, digest), `${id}${number}`, {
-      sentAt: ctx.now - left.ageMs,
+      sentAt: left.isPooled ? 0 : ctx.now - left.ageMs,
       offset: entry.offset,
       isLast: number === entry.last,
       reply: replies[number - left.answered - 1] ?? Buffer.alloc(0),

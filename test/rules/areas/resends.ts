@@ -35,6 +35,16 @@ export const rules: Rule[] = [
     'this.owedMs(id) >= QUIET_MS + now - sentAt',
     'false',
   ]),
+  rule('the proxy gives up for Redisson', 'and closes neither', /the replies/, [
+    'proxy/core/habits.ts',
+    'this.now() - sentAt >= REDISSON_MS',
+    'false',
+  ]),
+  rule('its script may come again on any connection', 'and closes neither', /the replies/, [
+    FLIGHT,
+    'this.mayBeRedissons(entry)',
+    'false',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',

@@ -133,6 +133,25 @@ test("no job goes to a worker of Ruby's library that may have timed out without 
   expect([0, 1, 2].map(() => next.ask('brpop jobs 0.2').at(-1)).sort()).toEqual(['a', 'd', 'e'])
 })
 
+test('Redisson resends a script on another connection, and closes neither', () => {
+  const it = start()
+  const { proxy, servers, world } = it
+  const pool = [0, 1, 2].map(() => connect(it, 'PING', 'GET n'))
+  const [ran, held, second] = pool
+  const patient = connect(it, 'GET n')
+  it.unheard(ran, SCRIPT)
+  for (const { host } of servers) world.network.cut(proxy.host, host)
+  servers[0].losePower()
+  held.send(`${SCRIPT} other`)
+  patient.send(SCRIPT.replace(/n$/, 'm'))
+  world.run(4000)
+  second.sendAtOnce([SCRIPT, `${SCRIPT} other`])
+  world.network.heal()
+  world.run(4000)
+  expect(second.replies, 'the replies').toEqual([':1', ':2'])
+  expect([runs(it), patient.replies.at(-1)]).toEqual([2, ':1'])
+})
+
 test('go-redis resends on any connection of its pool', () => {
   const it = start()
   const pooled = connect(it, 'CLIENT SETINFO LIB-NAME go-redis(,go1.26)', 'GET n')

@@ -11,7 +11,7 @@ const KIND = 'abandoned'
 const KEPT_MS = 10_000
 
 export interface Abandoned {
-  /** When its client sent it, wall-clock ms. */
+  /** When its client sent it, wall-clock ms; 0 if a connection of any age may resend it. */
   readonly sentAt: number
   /** The end of the log after the writes of its pipeline. */
   readonly offset: number

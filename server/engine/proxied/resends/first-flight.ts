@@ -3,7 +3,7 @@
  * data. Some libraries resend on any connection of their pool, so theirs never ends.
  */
 import type { Client, Queued } from '../../../../shared/client/client.ts'
-import type { CommandEntry } from '../../../../shared/command/entry.ts'
+import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 import { digestOf } from '../../../../shared/resp/proxy-resends.ts'
 import { DOOMED, endTransaction } from '../../transaction.ts'
@@ -67,9 +67,14 @@ export class FirstFlight {
 
   private mayBeResend(entry: CommandEntry, args: Args): boolean {
     const { client } = this
-    if (this.sentBefore === 0) return false
+    if (this.sentBefore === 0) return this.mayBeRedissons(entry)
     if (entry.name === 'exec') return client.queue !== null && !client.has(DOOMED)
     return (entry.flags & MAY_LOG) !== 0 && (client.parser.unparsed() > 0 || !isPlain({ entry, args }))
+  }
+
+  /** Its proxy marks what it has given up on, so that the age of this connection does not matter. */
+  private mayBeRedissons({ flags }: CommandEntry): boolean {
+    return (flags & flagBit.no_mandatory_keys) !== 0 && (flags & MAY_LOG) !== 0 && this.client.libName === ''
   }
 
   private requestsOf(entry: CommandEntry, args: Args): Queued[] {
@@ -88,7 +93,7 @@ export class FirstFlight {
         digestOf(client.db, client.resp3, [...queued, args]),
       )
     }
-    const sentBefore = isWorkersPop(entry) ? Number.POSITIVE_INFINITY : this.sentBefore
+    const sentBefore = isWorkersPop(entry) ? Number.POSITIVE_INFINITY : Math.max(1, this.sentBefore)
     const earlier = abandoned.isEmpty ? null : abandoned.take(key(), sentBefore)
     const left =
       earlier === null && this.sentBefore > 0 && doubts.exist
