@@ -2,9 +2,9 @@
 import { type Args, keywordOf } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import { INVALIDATIONS } from '../../shared/tracking/messages.ts'
-import { RedissonWatch } from './habits.ts'
 import { Holdings } from './holdings.ts'
 import type { Notable } from './notable.ts'
+import { RedissonWatch } from './redisson.ts'
 
 /** The most that is kept of a client's scripts; the oldest go first. */
 const SCRIPTS_MAX = 256

@@ -1,58 +1,37 @@
-/**
- * Most libraries close a connection when its timeout ends. These two leave it open, so the proxy has to work
- * out when they give up (docs/internals/resends.md).
- */
-import type { Args } from '../../shared/resp/args.ts'
-import type { Notable } from './notable.ts'
+/** What the proxy knows of the timeouts of some libraries (docs/internals/resends.md). */
+import type { ClientState } from './client-state.ts'
+import type { Requests } from './requests.ts'
 
 const RUBY_LIBRARY = /^redis-(client|rb)\b/
-/** Redisson gives no name, but has sent two PINGs among so many requests of each connection. */
-const GREETING_REQUESTS = 5
-/** A tick before its timeout of three seconds. */
-const REDISSON_MS = 2880
-/** What it sends again on any connection of its pool, and must not run twice. */
-const RESENT = /^(EVAL(SHA)?|FCALL|EXEC|S?PUBLISH|SPOP|ZPOPM(IN|AX)|[LZ]MPOP|LMOVE|LINSERT|LREM)$/
+/**
+ * The default timeouts after which these close the connection, and resend; ms. Sidekiq sets the longer one.
+ */
+const TIMEOUTS: readonly [RegExp, readonly number[]][] = [
+  [RUBY_LIBRARY, [1000, 3000]],
+  [/^go-redis\b/, [3000, 5000]],
+  [/^redis-py\b/, [5000]],
+]
 
 /**
- * Ruby's redis-client never reads the connection again once a blocking pop has timed out. It sends the pop
- * once more if we close while it still waits. Older versions give no name, but write in lower case. So may a
- * user of redis-cli, which does not try again; its pop is the connection's first request about data.
+ * Older versions of Ruby's redis-client give no name, but write in lower case. So may a user of redis-cli,
+ * whose request is the first about data on its connection.
  */
-export function isRubysPop({ name, words }: Notable, library: string, isFirst: boolean): boolean {
-  const isRuby = library === '' ? !isFirst && words[0]!.startsWith('b') : RUBY_LIBRARY.test(library)
-  return isRuby && name.startsWith('B')
+function libraryOf({ library }: ClientState, requests: Requests): string {
+  return library === '' && !requests.isFresh && requests.isLowerCase ? 'redis-client' : library
 }
 
-/** Tells whether a connection is Redisson's, and when a write of it times out. */
-export class RedissonWatch {
-  private readonly client: { readonly library: string; readonly isResp3: boolean }
-  private readonly now: () => number
-  private requests = 0
-  private pings = 0
-  /** When it sent the first such write since it last got a reply. */
-  private sentAt = Number.POSITIVE_INFINITY
+export function timeoutsOf(state: ClientState, requests: Requests): readonly number[] {
+  const library = libraryOf(state, requests)
+  return TIMEOUTS.find(([name]) => name.test(library))?.[1] ?? []
+}
 
-  constructor(client: RedissonWatch['client'], now: () => number) {
-    this.client = client
-    this.now = now
-  }
-
-  /** Ten times a second. With RESP3 it asks for maintenance notifications, and waits. */
-  hasTimedOut(awaitsReply: boolean): boolean {
-    // Its batches may turn replies off.
-    if (!awaitsReply) this.served()
-    const { client, sentAt } = this
-    if (sentAt === Number.POSITIVE_INFINITY || client.library !== '' || client.isResp3) return false
-    return this.now() - sentAt >= REDISSON_MS
-  }
-
-  heard(args: Args): void {
-    if (this.pings < 2) {
-      if (this.requests++ < GREETING_REQUESTS && args.is(0, 'PING')) this.pings++
-    } else if (RESENT.test(args.keyword(0))) this.sentAt = Math.min(this.sentAt, this.now())
-  }
-
-  served(): void {
-    this.sentAt = Number.POSITIVE_INFINITY
-  }
+/**
+ * Once a blocking pop has timed out, redis-client leaves the connection open and never reads it again. It
+ * sends the pop once more if we close while it still waits.
+ */
+export function awaitsRubysPop(state: ClientState, requests: Requests): boolean {
+  const { next } = requests
+  return (
+    next?.kind === 'blocking' && next.name.startsWith('B') && RUBY_LIBRARY.test(libraryOf(state, requests))
+  )
 }

@@ -8,13 +8,16 @@ import { PATIENCE_MS } from '../../shared/resp/proxy-resends.ts'
 const [BEFORE_TIMEOUT, AFTER_TIMEOUT] = [20, 80]
 /** The shortest timeout that a library adds to that of a blocking request. */
 const TIMEOUT_MS = 1000
+/** On a busy machine, or behind a load balancer, the client's time may differ so much from ours. */
+const JITTER_MS = 400
 /** A timeout may have ended in a pause of the proxy that is so long. Then it first reads for a while. */
 const PAUSE_MS = 900
 const WAKING_MS = 20
 
 /** Notices the proxy's own pauses. */
 export class Wakefulness {
-  private awakeAt = Number.POSITIVE_INFINITY
+  /** When it was last asked. */
+  awakeAt: number = Number.POSITIVE_INFINITY
   private pausedAt = 0
   private wakingUntil = 0
 
@@ -39,7 +42,34 @@ interface Clock {
   now(): number
 }
 
+/**
+ * Requests whose replies leave near the end of a timeout. If the client then closes, the two may have
+ * crossed.
+ */
+export class NearMiss {
+  readonly digests: readonly [number, string][]
+  readonly sentAt: number
+  private readonly timeoutAt: number
+
+  constructor(digests: NearMiss['digests'], sentAt: number, timeoutMs: number) {
+    this.digests = digests
+    this.sentAt = sentAt
+    this.timeoutAt = sentAt + timeoutMs
+  }
+
+  static isNear(waitedMs: number, timeoutMs: number): boolean {
+    return Math.abs(waitedMs - timeoutMs) <= JITTER_MS
+  }
+
+  /** A program that has got its reply in time, and ends, closes earlier. */
+  isTimeout(closedAt: number): boolean {
+    return closedAt >= this.timeoutAt - JITTER_MS / 2 && closedAt <= this.timeoutAt + 2 * JITTER_MS
+  }
+}
+
 export class Patience {
+  /** It is forgotten with the client's next request. */
+  nearMiss: NearMiss | null = null
   private readonly clock: Clock
   private readonly openedAt: number
   /** When the client last sent or got bytes. */
@@ -61,6 +91,7 @@ export class Patience {
 
   heard(): void {
     const { clock } = this
+    this.nearMiss = null
     this.quietAt = Math.max(this.openedAt, clock.wakefulness.arrival(clock.now()))
   }
 
@@ -69,9 +100,9 @@ export class Patience {
     this.quietAt = this.clock.now()
   }
 
-  /** Whether a timeout may have ended, or is about to. @param blockMs see `delayMs` */
+  /** After `delayMs`: whether the reply might not reach its client before a timeout. */
   isOverdue(blockMs: number): boolean {
-    return this.waitedMs - blockMs + BEFORE_TIMEOUT >= TIMEOUT_MS
+    return this.clock.wakefulness.awakeAt - this.quietAt - blockMs >= TIMEOUT_MS - JITTER_MS
   }
 
   /**

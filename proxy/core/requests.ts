@@ -5,6 +5,7 @@
 import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { latin1 } from '../../shared/bytes/text.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
 import { digestOf } from '../../shared/resp/proxy-resends.ts'
@@ -118,6 +119,13 @@ export class Requests {
   /** Whether its client has had no reply about data. */
   get isFresh(): boolean {
     return this.firstOwn === 0 || (this.multi || this.answered + 1) <= this.firstOwn
+  }
+
+  /** Whether the name of the first one without a reply is. */
+  get isLowerCase(): boolean {
+    if (!this.areKept) return false
+    const at = this.bytes.start + this.answeredAt - this.keptAt
+    return /^\*\d+\r\n\$\d+\r\n[a-z]/.test(latin1(this.bytes.buf, at, Math.min(20, this.bytes.end - at)))
   }
 
   private get neededAt(): number {

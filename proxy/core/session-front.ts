@@ -255,8 +255,16 @@ export abstract class SessionFront implements ConnectionEvents {
 
   /** For a client that leaves. One that closed its side at once, or reads slowly, has not waited in vain. */
   private get hasGivenUp(): boolean {
+    if (this.crossed.length > 0) return true
     const isWaiting = this.awaitsReply && this.relay === null && this.client.pending() === 0
     return isWaiting && !this.requests.hasMuted && this.ending !== 'client' && this.patience.isExhausted
+  }
+
+  /** For a client that leaves: the digests of the requests whose replies it may not have read. */
+  private get crossed(): [number, string][] {
+    const { nearMiss } = this.patience
+    if (!nearMiss?.isTimeout(this.hub.now())) return []
+    return nearMiss.digests.filter(([number]) => number <= this.requests.answered)
   }
 
   /** See `Guest`. */
@@ -274,12 +282,13 @@ export abstract class SessionFront implements ConnectionEvents {
   private reportDoubts(isPooled = false): void {
     const { hub, origin, outcomes, requests, secret } = this
     const { answered, opaqueFrom, sent } = requests
-    const digests =
-      outcomes.resumeToken !== '' && answered < sent && sent < opaqueFrom ? requests.digests() : []
-    if (digests.length === 0) return
+    const { crossed, patience } = this
+    const digests = [...crossed, ...(answered < sent && sent < opaqueFrom ? requests.digests() : [])]
+    if (outcomes.resumeToken === '' || digests.length === 0) return
+    const sentAt = crossed.length > 0 ? patience.nearMiss!.sentAt : hub.now() - patience.waitedMs
     const { addr, names } = origin
     const session = { secret, ticket: outcomes.resumeToken, answered, addr, names, user: this.state.user }
-    hub.departed.abandon({ ...session, requests: digests, isPooled }, hub.now() - this.patience.waitedMs)
+    hub.departed.abandon({ ...session, requests: digests, isPooled }, sentAt)
     outcomes.resumeToken = ''
     this.wasRecorded = false
   }

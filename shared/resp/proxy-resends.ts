@@ -24,7 +24,10 @@ export const abandonment = record({
   ageMs: count,
   /** A script may be sent again on any connection. */
   isPooled: flag,
-  /** The number and the digest of each request without a reply. A transaction has the number of its EXEC. */
+  /**
+   * The number and the digest of each request; a transaction has the number of its EXEC. The reply to one
+   * that was `answered` may have been read, and is not given again.
+   */
   requests: pairsOf(count, anyString),
 })
 export interface Abandonment extends Infer<typeof abandonment> {}

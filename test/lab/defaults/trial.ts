@@ -13,6 +13,8 @@ const JOBS = 5000
 const PASSWORD = 'HOLDFAST_PASSWORD="$(cat holdfast-hosts/secrets/password)"'
 /** It is longer than the down-after of `init`. */
 const OUTAGE_MS = 10_000
+/** A worker pauses for less. */
+const IDLE_MS = 15_000
 
 type Unit = RealHost['units'][number]
 
@@ -144,8 +146,12 @@ export class Trial {
     await until(() => applications.find(({ hasStopped }) => !hasStopped)?.name)
     const redis = new Redis(this.url)
     const accounts = (): Promise<Account[]> => Promise.all(applications.map(each => each.account(redis)))
-    // What has not run by then is lost.
-    await until(async () => (await accounts()).find(({ lost }) => lost > 0)?.name, 15_000).catch(() => {})
+    // What has not run when the workers have stopped making progress is lost.
+    const missing = async (): Promise<number> => (await accounts()).reduce((sum, { lost }) => sum + lost, 0)
+    for (let [before, now] = [Number.POSITIVE_INFINITY, await missing()]; now > 0 && now < before;) {
+      await sleep(IDLE_MS)
+      ;[before, now] = [now, await missing()]
+    }
     return accounts()
   }
 }

@@ -27,7 +27,7 @@ export const rules: Rule[] = [
   ]),
   rule("the proxy gives up for Ruby's library", 'timed out without closing', /the workers/, [
     'proxy/core/session.ts',
-    'this.isBlocked && this.mayHaveLeftUnnoticed',
+    'awaitsRubysPop(state, requests)',
     'false',
   ]),
   rule('an equal write that is not committed yet is waited for too', 'before its commit', /the runs/, [
@@ -36,14 +36,19 @@ export const rules: Rule[] = [
     'false',
   ]),
   rule('the proxy gives up for Redisson', 'and closes neither', /the replies/, [
-    'proxy/core/habits.ts',
-    'this.now() - sentAt >= REDISSON_MS',
+    'proxy/core/redisson.ts',
+    'this.now() - sentAt >= TIMEOUT_MS',
     'false',
   ]),
   rule('its script may come again on any connection', 'and closes neither', /the replies/, [
     FLIGHT,
     'this.mayBeRedissons(entry)',
     'false',
+  ]),
+  rule('a reply that may have crossed the close is not given again', 'redis-rb closes at 1000', /the reply/, [
+    FRONT,
+    '!nearMiss?.isTimeout(this.hub.now())',
+    'true',
   ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
@@ -74,7 +79,7 @@ export const rules: Rule[] = [
     'the primary keeps an abandoned request that has run',
     'the request that has run',
     /the runs: expected 4/,
-    [FRONT, 'if (digests.length === 0) return', 'return'],
+    [FRONT, 'digests.length === 0', 'true'],
   ),
   rule('a request is also abandoned when the proxy closes its connection', 'twice either', /the reply/, [
     FRONT,

@@ -334,6 +334,22 @@ test('a reply does not cross the close of a client whose timeout has just ended'
   expect(resend(it, ['INCR n']), 'the reply').toEqual([':1'])
 })
 
+test.each([
+  ['redis-rb', 1000, NOT_AGAIN],
+  ['redis-rb', 750, ':2'],
+  ['predis', 1000, ':2'],
+])('if %s closes at %i ms, after a reply at 700, that may have crossed', (library, closeMs, expected) => {
+  const it = start()
+  const { world } = it
+  const client = connect(it, `CLIENT SETINFO LIB-NAME ${library}`)
+  it.ask('CLIENT PAUSE 700 WRITE')
+  client.send('INCR n')
+  world.run(closeMs)
+  expect(client.replies).toEqual([':1'])
+  client.close()
+  expect(connect(it).ask('INCR n'), 'the reply').toEqual(expected)
+})
+
 test('a proxy that wakes passes on nothing of a client that has left meanwhile', () => {
   const it = start()
   const { proxy, world } = it

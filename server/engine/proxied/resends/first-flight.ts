@@ -109,14 +109,11 @@ export class FirstFlight {
   private remedy(entry: CommandEntry, args: Args, { isLast, offset, reply }: Abandoned): boolean {
     const { client } = this
     const { ctx, server } = this.links
+    const requests = this.requestsOf(entry, args)
+    if (reply.length === 0 && !isRisky(requests)) return false
     ctx.client = client
     ctx.db = server.keyspace.databases[client.db]!
-    const remedy = remedyFor(
-      ctx,
-      this.requestsOf(entry, args),
-      offset,
-      isLast || client.parser.unparsed() > 0,
-    )
+    const remedy = remedyFor(ctx, requests, offset, isLast || client.parser.unparsed() > 0)
     if (remedy === 'run') return false
     if (entry.name === 'exec') endTransaction(server, client)
     if (remedy === 'answer' && reply.length > 0) server.reply.raw(reply)
