@@ -30,7 +30,7 @@ export const rules: Rule[] = [
     'awaitsRubysPop(state, requests)',
     'false',
   ]),
-  rule('an equal write that is not committed yet is waited for too', 'before its commit', /the runs/, [
+  rule('an equal write that is not committed yet is waited for too', 'before its commit does not run twice', /the runs/, [
     'server/engine/proxied/resends/doubts.ts',
     'this.owedMs(id) >= QUIET_MS + now - sentAt',
     'false',
@@ -45,7 +45,7 @@ export const rules: Rule[] = [
     'this.mayBeRedissons(entry)',
     'false',
   ]),
-  rule('a reply that may have crossed the close is not given again', 'redis-rb closes at 1000', /the reply/, [
+  rule('a reply that may have crossed the close is not given again', 'redis-rb closes at 1000 ms, after a reply at 700, that may have crossed', /the reply/, [
     FRONT,
     '!nearMiss?.isTimeout(this.hub.now())',
     'true',
