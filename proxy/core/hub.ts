@@ -29,6 +29,7 @@ export interface Hub<Session> {
   readonly deploymentId: string
   readonly primary: Address | null
   readonly usesTls: boolean
+  readonly isDraining: boolean
   readonly budget: Budget
   readonly reach: { isHeard: boolean }
   readonly wakefulness: Wakefulness

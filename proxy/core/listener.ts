@@ -68,6 +68,12 @@ export class Listener {
     return isKnown || text.length <= ANONYMOUS_BYTES_MAX ? [['PROXY', 'LISTEN', text]] : []
   }
 
+  /** For a client that is closed because the proxy stops, and will subscribe again. */
+  leave(): Words[] {
+    const hasPlace = this.state.subscribed > 0 && this.mark !== '' && this.requests.isSentWhole
+    return hasPlace ? [['PROXY', 'LEFT', this.mark, String(this.heard)]] : []
+  }
+
   /** The subscriptions that only the change of the server has kept waiting. */
   private late(now: number): LateSubscription[] {
     const { answered, notables } = this.requests

@@ -11,7 +11,6 @@ import { hasShards } from '../config/directives.ts'
 import type { Backend, Guest, Host } from './backend.ts'
 import { Budget } from './budget.ts'
 import { DRAIN_TICK_MS, Drain, type Listening } from './drain.ts'
-import { HeadStart } from './head-start.ts'
 import { MOVING_NEEDS_MS, Numbering } from './notices.ts'
 import { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
@@ -34,7 +33,6 @@ export class ProxyNode implements Host {
   readonly budget: Budget
   readonly usesTls: boolean
   readonly encrypts: boolean
-  private headStart: HeadStart | null = null
   private draining: Drain | null = null
   private readonly store: ConfigStore
   private readonly runId: string
@@ -58,9 +56,7 @@ export class ProxyNode implements Host {
     this.room = new Room(store, this.backend)
   }
 
-  /** @param isInherited see `Listening` */
-  start(isInherited: boolean): void {
-    if (isInherited) this.headStart = new HeadStart()
+  start(): void {
     this.ports.timers.every(TICK_MS, () => this.tick())
     this.ports.timers.every(WARN_AGAIN_MS, () => this.warned.clear())
     this.tick()
@@ -113,7 +109,6 @@ export class ProxyNode implements Host {
       lacksCertificate: this.usesTls && !isCertified,
       openedAt: this.now(),
     })
-    if (this.headStart?.isOver === false) client.open(this.headStart.before(guest))
     this.open.set(client, guest)
     client.onClose(() => this.open.delete(client))
     this.draining?.add(guest, client)
@@ -174,7 +169,6 @@ export class ProxyNode implements Host {
     const [now, holdMs] = [this.now(), this.store.number('hold-timeout')]
     this.wakefulness.wakingMs(now)
     backend.tick(now, holdMs, isReview)
-    this.headStart?.tick(now, backend.isKnown)
     for (const guest of backend.sessions) {
       if (guest.state.redisson.hasTimedOut(guest.awaitsReply)) guest.giveUp(true)
       else guest.notices.tick(now, holdMs, this.numbering)

@@ -25,6 +25,7 @@ export interface Common {
   /** Whether its links have TLS, by certificates or by a key. */
   readonly encrypts: boolean
   readonly deploymentId: string
+  readonly isDraining: boolean
   readonly wakefulness: Wakefulness
   readonly inOneTurn: (deliver: () => void) => void
   /** Monotonic ms. */
@@ -82,6 +83,10 @@ export class Shard implements Hub<Session> {
 
   get deploymentId(): string {
     return this.proxy.deploymentId
+  }
+
+  get isDraining(): boolean {
+    return this.proxy.isDraining
   }
 
   now(): number {

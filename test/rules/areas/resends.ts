@@ -30,11 +30,12 @@ export const rules: Rule[] = [
     'awaitsRubysPop(state, requests)',
     'false',
   ]),
-  rule('an equal write that is not committed yet is waited for too', 'before its commit does not run twice', /the runs/, [
-    'server/engine/proxied/resends/doubts.ts',
-    'this.owedMs(id) >= QUIET_MS + now - sentAt',
-    'false',
-  ]),
+  rule(
+    'an equal write that is not committed yet is waited for too',
+    'before its commit does not run twice',
+    /the runs/,
+    ['server/engine/proxied/resends/doubts.ts', 'this.owedMs(id) >= QUIET_MS + now - sentAt', 'false'],
+  ),
   rule('the proxy gives up for Redisson', 'and closes neither', /the replies/, [
     'proxy/core/redisson.ts',
     'this.now() - sentAt >= TIMEOUT_MS',
@@ -45,11 +46,12 @@ export const rules: Rule[] = [
     'this.mayBeRedissons(entry)',
     'false',
   ]),
-  rule('a reply that may have crossed the close is not given again', 'redis-rb closes at 1000 ms, after a reply at 700, that may have crossed', /the reply/, [
-    FRONT,
-    '!nearMiss?.isTimeout(this.hub.now())',
-    'true',
-  ]),
+  rule(
+    'a reply that may have crossed the close is not given again',
+    'redis-rb closes at 1000 ms, after a reply at 700, that may have crossed',
+    /the reply/,
+    [FRONT, '!nearMiss?.isTimeout(this.hub.now())', 'true'],
+  ),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',

@@ -178,7 +178,7 @@ describe.each([
     expect(watching.hear(50, 'SET {b}w 1', 'EXEC')).toBe('+QUEUED *1 +OK closed')
   })
 
-  test('with an inherited socket, it takes connections until all can close, and lets subscribers return first', () => {
+  test('with an inherited socket, it takes connections until all can close', () => {
     const { connect, connectFrom, proxy, world } = scene()
     const [idle, watching] = [connectFrom('other'), connect('WATCH b')]
     proxy.isInherited = true
@@ -188,13 +188,41 @@ describe.each([
     expect(watching.hear(50, 'UNWATCH')).toBe('+OK')
     world.run(800)
     expect([idle.hear(0), proxy.isRunning]).toEqual(['closed', false])
-    proxy.boot()
-    const [publisher, subscriber] = [0, 1].map(() => new VirtualClient(world, proxy.host))
-    publisher.sendAtOnce(['PUBLISH news x'])
+  })
+
+  test('a subscriber that comes back after a restart gets each message once, and a stranger none', () => {
+    const { proxy, world } = scene()
+    const lines = ['SUBSCRIBE news other', 'PSUBSCRIBE n*']
+    const heard = (client: VirtualClient): string[] =>
+      client.replies.filter(reply => reply.includes('message')).map(reply => reply.split('\n').at(-1))
+    const before = new VirtualClient(world, proxy.host, 6379, '10.0.4.2')
+    const other = new ProxyMachine(world, '10.0.3.2', [])
+    other.config = proxy.config
+    other.boot()
+    world.run(2000)
+    before.sendAtOnce(lines)
+    const publisher = new VirtualClient(world, other.host)
+    let n = 0
+    const publishUntil = (isOver: () => boolean): void => {
+      for (; !isOver(); world.run(0.4)) publisher.send(`PUBLISH news ${n++}`)
+    }
     world.run(100)
-    subscriber.ask('SUBSCRIBE news')
-    world.run(500)
-    expect(subscriber.replies.map(reply => reply.at(-1))).toEqual(['x'])
+    proxy.shutDown()
+    world.run(450)
+    publishUntil(() => before.isClosed)
+    const closedAt = n
+    publishUntil(() => n > closedAt + 50)
+    const [stranger, after] = ['10.0.4.3', '10.0.4.2'].map(host => {
+      const client = new VirtualClient(world, other.host, 6379, host)
+      world.run(100)
+      client.sendAtOnce(lines)
+      return client
+    })
+    world.run(100)
+    const all = [...heard(before), ...heard(after)].map(Number).sort((a, b) => a - b)
+    expect(heard(before).length).toBeGreaterThan(0)
+    expect(all).toEqual(Array.from({ length: 2 * n }, (_, i) => i >> 1))
+    expect(heard(stranger)).toEqual([])
   })
 
   test('a connection in a pool is told with its next reply, or closed with nothing to read', () => {

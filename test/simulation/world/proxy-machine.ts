@@ -57,7 +57,7 @@ export class ProxyMachine extends Host {
     this.stopListening = network.listen(life, this.port, connection =>
       this.node.accept(connection, null, false),
     )
-    this.node.start(this.isInherited)
+    this.node.start()
   }
 
   /** The proxy asks at each tick, and the file rarely changes. */

@@ -29,6 +29,7 @@ import { Replay, type Workshop } from './replay.ts'
 const { noscript } = flagBit
 const ASIDE = latin1Bytes(`${NOTES.aside}\r\n`)
 const CHANGES = /subscribe$|^reset$/
+const JOINS = /^[ps]?subscribe$/
 const NOT_KEPT = 'the primary does not have all messages since then'
 const CROSSED = 'messages have been published outside the log of its shard'
 const NOT_NOTIFIED = 'keyspace notifications are not kept'
@@ -112,8 +113,29 @@ export class Feed implements MessageFeed, Follower {
     if (this.isListener) this.listenToNotifications()
   }
 
+  /** PROXY LEFT: a stopping proxy closes its client, which has had so many messages after that mark. */
+  left(mark: string, heard: number): void {
+    const [scope, number] = mark.split(':')
+    const isKnown = (scope === this.setId || scope === this.historyId) && Number(number) > 0
+    if (this.phase === 'started' && isKnown)
+      this.links.feeds.vacancies.add(this.client, Number(number), heard)
+    this.stopNotes()
+  }
+
+  private fillVacancies(verb: string, args: Args): void {
+    const { client, links, server } = this
+    const names = Array.from({ length: args.argc - 1 }, (_, i) => args.text(i + 1))
+    for (const words of links.feeds.vacancies.fill(client, verb, new Set(names), this.sinceUs)) {
+      this.tell(ASIDE)
+      server.pubsub.send(client, words)
+    }
+  }
+
   /** A command of a subscriber has run. */
   ran({ name }: CommandEntry, args: Args): void {
+    const isCurrent = this.phase === 'started' && this.replay === null
+    if (this.links.feeds.vacancies.exist && isCurrent && JOINS.test(name))
+      this.fillVacancies(args.keyword(0), args)
     if (this.isListener || (name !== 'subscribe' && name !== 'psubscribe')) return
     for (let i = 1; i < args.argc; i++) this.isListener ||= mayBeNotified(args.text(i), name === 'psubscribe')
     // While it is restored, its gap must not be hidden.

@@ -3,6 +3,7 @@ import { MESSAGE_BYTES_MAX } from '../../../log/message-log.ts'
 import type { Server } from '../../server.ts'
 import type { Waiting } from '../../waiting/waiting.ts'
 import type { Workshop } from './replay.ts'
+import { Vacancies } from './vacancies.ts'
 
 const STEPS_PER_TURN = 20_000
 /** A mark costs an idle subscriber a write, so they take turns: this many with each tick of the cron. */
@@ -22,6 +23,7 @@ export interface Follower {
 export class Feeds {
   readonly subscribers: Set<Follower> = new Set()
   readonly behind: Set<Follower> = new Set()
+  readonly vacancies: Vacancies
   private readonly shop: Workshop = { steps: 0, indexes: new Map() }
   private idleTurns = 0
   private round = this.subscribers.values()
@@ -33,10 +35,12 @@ export class Feeds {
   constructor(server: Server, waiting: Waiting) {
     this.server = server
     this.waiting = waiting
+    this.vacancies = new Vacancies(server, this.shop)
   }
 
   cron(): void {
     this.marksDue ||= Math.min(MARKS_AT_ONCE, this.subscribers.size)
+    this.vacancies.prune()
     if (this.behind.size === 0) this.shop.indexes.clear()
   }
 

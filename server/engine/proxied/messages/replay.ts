@@ -21,6 +21,12 @@ export interface Workshop {
   readonly indexes: Map<Page, PageIndex>
 }
 
+export function indexOf({ indexes }: Workshop, log: MessageLog, page: Page): PageIndex {
+  const index = indexes.getOrInsertComputed(page, () => new PageIndex(log, page))
+  if (indexes.size > INDEXES_MAX) indexes.delete(indexes.keys().next().value!)
+  return index
+}
+
 interface Late extends LateSubscription {
   readonly interest: Interest
   readonly sinceUs: number
@@ -112,8 +118,7 @@ export class Replay {
     const interests = [interest, ...late.map(each => each.interest)]
     for (const page of log.pages) {
       if (page.last <= this.cursor) continue
-      const index = shop.indexes.getOrInsertComputed(page, () => new PageIndex(log, page))
-      if (shop.indexes.size > INDEXES_MAX) shop.indexes.delete(shop.indexes.keys().next().value!)
+      const index = indexOf(shop, log, page)
       for (const number of index.find(interests, shop)) {
         if (number <= this.cursor || number > until) continue
         const message = index.message(number)
