@@ -316,7 +316,8 @@ export abstract class SessionFront implements ConnectionEvents {
     this.replies.sendTo(client)
     this.flow.end()
     if (reason !== 'client') this.reportDoubts()
-    if (this.phase === 'live' && hub.isDraining) this.upstream!.ask(this.replies.listener.leave())
+    if (this.phase === 'live' && hub.isDraining && !this.isHalfClosed)
+      this.upstream?.ask(this.replies.listener.leave())
     if (this.phase === 'live') this.endRecords()
     this.upstream?.close(this.phase !== 'live')
     this.upstream = null

@@ -21,8 +21,8 @@ export const rules: Rule[] = [
   ]),
   rule('a message outside the log is not counted', 'through a cut connection', CLOSED, [
     FEED,
-    'this.tell(ASIDE)',
-    '{}',
+    'if (!isCounted(kind)) this.tell(ASIDE)',
+    'if (!isCounted(kind)) {}',
   ]),
   rule('the loader counts messages', 'through a restart of all', WRONG, [
     'server/persistence/aof/aof-loader.ts',
