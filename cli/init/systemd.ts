@@ -44,7 +44,7 @@ User=${USER}
 Group=${USER}
 ExecStart=${program} ${kind} ${CONFIG_DIRECTORY}/${configFile} --supervised systemd${dir}
 Restart=always
-RestartSec=1
+RestartSec=${kind === 'proxy' ? '100ms' : 1}
 TimeoutStartSec=${timeout}
 TimeoutStopSec=${timeout}
 LimitNOFILE=65536
