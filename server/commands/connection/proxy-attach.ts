@@ -35,7 +35,7 @@ import { answerAboutShards, SHARD_VERBS } from './proxy-shards.ts'
 const ATTACHMENT_MAX = 16_384
 const ADDRESS = /^[\d[/][!-~]{0,200}:\d+$/
 /** Among the commands for administrators, and among the others: the exceptions in `mayRepeat`. */
-const HARMLESS = /^(role|proxy)$|\|(get|list|len)$/
+const HARMLESS = /^(role|proxy|client\|kill)$|\|(get|list|len)$/
 const UNLOGGED_EFFECT = /^migrate$|\|kill$/
 /** What only a proxy that may run PROXY can report. */
 const REPORTS = new Map([
@@ -71,7 +71,7 @@ export function runProxy(ctx: NodeContext, args: Args): void {
   if (args.argc === 3 && args.is(1, 'FORGET')) return forget(ctx, args.text(2, ATTACHMENT_MAX))
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
   if (wish === null) return reply.error(errors.syntax)
-  const error = refusal(ctx, wish) ?? attach(ctx, wish)
+  const error = closure(ctx, wish) ?? refusal(ctx, wish) ?? attach(ctx, wish)
   // It tells the proxy that this process has not ended.
   if (error !== null) reply.error(error.startsWith('TRYAGAIN') ? `${error} (run ${server.runId})` : error)
 }
@@ -175,6 +175,16 @@ function readAttachment(text: string): Attachment | null {
   }
 }
 
+/** A server says this also when it is no longer the primary, because no other knows it. */
+function closure({ node }: NodeContext, wish: Attachment): string | null {
+  const links = node.replication.wiring.engine.proxyLinks
+  const id = links.killed.size > 0 ? idOf(wish.secret) : ''
+  if (!links.killed.has(id)) return null
+  // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
+  if (!hasDoubts(wish)) links.end(id)
+  return 'CLOSED The server has closed this connection'
+}
+
 function refusal(ctx: NodeContext, wish: Attachment): string | null {
   const { client, host, node, server } = ctx
   const { store } = server
@@ -227,11 +237,8 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   const old = links.open.get(id)
   if (old !== undefined && old.attempt >= wish.attempt) return 'TRYAGAIN The session has a newer connection'
   old?.supersede()
-  if (links.killed.has(id)) {
-    // This reply may be lost, and the next primary would take a missing entry for "nothing has run".
-    if (!hasDoubts(wish)) links.end(id)
-    return 'CLOSED The server has closed this connection'
-  }
+  // The end of its last connection may only now have been noticed.
+  if (links.killed.has(id)) return closure(ctx, wish)
   const setId = links.reign.setId()
   if (lacksWrites(ctx, wish)) return 'LOST The primary lacks writes of this connection'
   const [mayGoOn, replies] = recover(ctx, wish, id, setId)

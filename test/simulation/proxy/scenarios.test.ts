@@ -301,6 +301,34 @@ test('the judge notices replicas that pass over the records', { tags: 'release' 
   expect(await breaks(plans, ['exactly once'], { created })).toBe(true)
 })
 
+test('CLIENT KILL closes what it counts at any moment of a handover', () => {
+  const { connect, deployment, world } = start('receipt', ['user u on >pw ~* +@all'])
+  const pairs = Array.from({ length: 40 }, () => [connect(), connect('AUTH u pw')])
+  const ids = pairs.map(([, victim]) => victim.ask('CLIENT ID').slice(1))
+  world.run(1100)
+  new VirtualClient(world, deployment.sentinels[0].host, 26379).send('SENTINEL FAILOVER m COORDINATED')
+  for (const [i, [admin]] of pairs.entries()) {
+    admin.send(`CLIENT KILL ID ${ids[i]}`)
+    world.run(0.25 * (1 + (i >> 2)))
+  }
+  world.run(2000)
+  expect(deployment.primaries[0]).not.toBe(deployment.servers[0])
+  expect(pairs.map(([admin, victim]) => [admin.replies, victim.isClosed])).toEqual(
+    pairs.map(() => [[':1'], true]),
+  )
+})
+
+test('CLIENT KILL runs again if the primary dies under it', () => {
+  const { connect, failOver, proxy, servers, world } = start('receipt', ['user u on >pw ~* +@all'])
+  const [admin, victim] = [connect(), connect('AUTH u pw')]
+  world.network.cut(servers[0].host, proxy.host)
+  admin.send('CLIENT KILL USER u')
+  world.run(30)
+  failOver()
+  world.run(1000)
+  expect([admin.replies, victim.isClosed]).toEqual([[':1'], true])
+})
+
 test('CLIENT KILL in a failover finds the connections that return later, and LADDR is that of the URL', () => {
   const { connect, proxy, servers, world } = start('receipt', ['user u on >pw ~* +@all'])
   const [admin, other] = [connect(), connect()]
