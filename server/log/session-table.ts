@@ -156,8 +156,11 @@ export class SessionTable {
     this.messages = messages
   }
 
-  /** Takes the table of a snapshot, which may have none. */
-  replace(field = ''): void {
+  /**
+   * Takes the table of a snapshot, which may have none.
+   * @param isCurrent it comes from a running primary, so clients may still resend its writes
+   */
+  replace(field = '', isCurrent = false): void {
     this.completeFrom = Number.POSITIVE_INFINITY
     this.entries.clear()
     this.messages?.countFrom(0)
@@ -165,6 +168,7 @@ export class SessionTable {
     this.bytes = 0
     this.discard()
     this.apply(Buffer.from(field, 'latin1'), 0, field.length)
+    if (!isCurrent) for (const { fingerprints } of this.entries.values()) fingerprints.length = 0
   }
 
   /** The trailer for a snapshot; null if no proxy has been here. */
@@ -172,7 +176,10 @@ export class SessionTable {
     if (this.completeFrom === Number.POSITIVE_INFINITY) return null
     const trailer = new ByteQueue()
     addItem(trailer, NO_SESSION, this.completeFrom, this.messages?.last ?? 0, 0, 0)
-    for (const [id, { offset, last }] of this.entries) addItem(trailer, id, offset, last, last + 1, 0)
+    for (const [id, { fingerprints, offset, last }] of this.entries) {
+      addItem(trailer, id, offset, last, last + 1, 0)
+      if (fingerprints.length > 0) addFingerprints(trailer, offset, fingerprints)
+    }
     return latin1(trailer.buf, 0, trailer.end)
   }
 

@@ -84,7 +84,7 @@ export class SyncLoader {
     }
     replaceData(server, this.fresh)
     server.metadata.replace(this.image.metadata)
-    server.sessionTable.replace(this.image.auxiliary.get(SESSIONS_FIELD))
+    server.sessionTable.replace(this.image.auxiliary.get(SESSIONS_FIELD), true)
     server.sincePromotion.replace(this.image.auxiliary.get(CHANGED_FIELD))
   }
 

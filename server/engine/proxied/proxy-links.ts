@@ -103,8 +103,9 @@ export class ProxyLinks {
     const before = this.absentS
     this.absentS = new Map()
     if (!authority.may('write')) return
-    for (const [id, { first, last }] of sessionTable.entries) {
-      if (this.open.has(id) || (first > last && !sessionTable.parts.sessions.has(id))) continue
+    for (const [id, { fingerprints, first, last }] of sessionTable.entries) {
+      const isEmpty = first > last && fingerprints.length === 0 && !sessionTable.parts.sessions.has(id)
+      if (isEmpty || this.open.has(id)) continue
       const seconds = before.get(id) ?? 0
       if (seconds < ABANDONED_S || !this.release(id, last)) this.absentS.set(id, seconds + SWEEP_S)
     }

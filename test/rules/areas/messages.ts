@@ -24,6 +24,15 @@ export const rules: Rule[] = [
     'if (!isCounted(kind)) this.tell(ASIDE)',
     'if (!isCounted(kind)) {}',
   ]),
+  {
+    name: 'a subscriber that a stopping proxy has closed gets what it has missed',
+    off: [[LISTENER, 'return hasPlace ?', 'return false ?']],
+    scenario: [
+      'simulation/proxy/notices.test.ts',
+      'one shard a subscriber that comes back after a restart gets each message once, and a stranger none',
+    ],
+    fails: /to deeply equal/,
+  },
   rule('the loader counts messages', 'through a restart of all', WRONG, [
     'server/persistence/aof/aof-loader.ts',
     "entry.name.endsWith('publish')",

@@ -52,6 +52,11 @@ export const rules: Rule[] = [
     /the reply/,
     [FRONT, '!nearMiss?.isTimeout(this.hub.now())', 'true'],
   ),
+  rule('a full sync has the fingerprints', 'from a full sync', /the reply/, [
+    'server/log/session-table.ts',
+    'if (!isCurrent)',
+    '',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',

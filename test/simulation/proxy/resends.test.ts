@@ -262,6 +262,24 @@ test.each(['dies with the primary', 'is cut off', 'is killed'])(
   },
 )
 
+test('a write stays in doubt at a primary that has it from a full sync', () => {
+  const it = start('receipt', ['repl-backlog-size 16kb'])
+  const { deployment, proxy, servers, world } = it
+  const other = { ...it, proxy: secondProxy(it) }
+  servers[1].kill()
+  it.unheard(connect(it), 'INCR n')
+  proxy.losePower()
+  it.ask("EVAL redis.call('SET','large',string.rep('x',3e6)) 0")
+  servers[1].boot()
+  world.run(1500)
+  new VirtualClient(world, deployment.sentinels[0].host, 26379).ask(
+    `SENTINEL FAILOVER m TO ${servers[1].host} 6379`,
+  )
+  world.run(500)
+  expect(deployment.primaries).toEqual([servers[1]])
+  expect(connect(other).ask('INCR n'), 'the reply').toEqual(NOT_AGAIN)
+})
+
 test('the writes of quiet clients are in no doubt when their proxy dies', () => {
   const it = start()
   const { proxy, servers, world } = it
