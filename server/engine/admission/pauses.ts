@@ -99,14 +99,20 @@ export class Pauses {
     return this.running.has(reason)
   }
 
+  /** While one is deferred, requests run, so their changes must get into the log. */
+  private inForce(reason: PauseReason): Pause | undefined {
+    const pause = this.running.get(reason)
+    return pause?.deferred ? undefined : pause
+  }
+
   /** Whether other servers are catching up with the end of the log, so that nothing may be added to it. */
   get holdsOffset(): boolean {
-    return this.has('failover') || this.has('shutdown')
+    return this.inForce('failover') !== undefined || this.inForce('shutdown') !== undefined
   }
 
   /** Whether changes of users, settings and scripts wait too, since they might be lost with this primary. */
   get holdsSettings(): boolean {
-    return this.holdsOffset || this.running.get('client')?.isOfSentinel === true
+    return this.holdsOffset || this.inForce('client')?.isOfSentinel === true
   }
 
   /** How long the pauses still last. */

@@ -263,14 +263,14 @@ test.each(['dies with the primary', 'is cut off', 'is killed'])(
 )
 
 test('a write stays in doubt at a primary that has it from a full sync', () => {
-  const it = start('receipt', ['repl-backlog-size 16kb'])
+  const it = start()
   const { deployment, proxy, servers, world } = it
   const other = { ...it, proxy: secondProxy(it) }
-  servers[1].kill()
   it.unheard(connect(it), 'INCR n')
   proxy.losePower()
-  it.ask("EVAL redis.call('SET','large',string.rep('x',3e6)) 0")
-  servers[1].boot()
+  const { replication, server } = servers[1].node
+  replication.history.renew()
+  server.close(replication.link.client, true)
   world.run(1500)
   new VirtualClient(world, deployment.sentinels[0].host, 26379).ask(
     `SENTINEL FAILOVER m TO ${servers[1].host} 6379`,

@@ -318,6 +318,19 @@ test('CLIENT KILL closes what it counts at any moment of a handover', () => {
   )
 })
 
+test('a user that is made while a handover waits for a worker is known to the successor', () => {
+  const { ask, connect, deployment, servers, world } = start('receipt', ['shared-config yes'])
+  const admin = connect()
+  world.run(1100)
+  connect('RPUSH jobs a', 'BLPOP jobs 0')
+  new VirtualClient(world, deployment.sentinels[0].host, 26379).send('SENTINEL FAILOVER m COORDINATED')
+  world.runUntil(() => servers[0].node.replication.windDown.awaitsConsumers)
+  expect(admin.ask('ACL SETUSER late')).toBe('+OK')
+  world.run(3000)
+  expect(deployment.primaries[0]).not.toBe(servers[0])
+  expect(ask('ACL USERS')).toContain('late')
+})
+
 test('CLIENT KILL runs again if the primary dies under it', () => {
   const { connect, failOver, proxy, servers, world } = start('receipt', ['user u on >pw ~* +@all'])
   const [admin, victim] = [connect(), connect('AUTH u pw')]
