@@ -1,8 +1,8 @@
 /**
  * Keeps a new pod unready until the others can find it at its new address. A rolling update or a drain that
  * went on meanwhile would leave the sentinels without a majority, or the primary without a replica to hand
- * over to. `minReadySeconds` does not prevent that: before Kubernetes 1.34 it has no effect on a StatefulSet
- * whose pods start in parallel.
+ * over to. A StatefulSet's `minReadySeconds` cannot prevent that: before Kubernetes 1.34 it has no effect on
+ * pods that start in parallel, and 1.37 deletes all pods at once that are still within it.
  *
  * The waits are bounded, because a sentinel may be down, and a primary never waits.
  */
@@ -23,6 +23,8 @@ import { addressesOfPod } from './pod-names.ts'
 const LOOK_EVERY_MS = 250
 /** The cluster's DNS has a change of the endpoints this long after a pod. */
 const DNS_FOLLOWS_MS = 1000
+/** Each name server has its own cache, and their Service gives each query to any of them. */
+const QUERIES = 8
 
 /** The subcommand of SENTINEL that lists pods of this kind. */
 type Listing = 'REPLICAS' | 'SENTINELS'
@@ -74,7 +76,8 @@ export async function awaitNewName(
   while (endpoints !== null && waits()) {
     const isListed = addressesOfPod(endpoints, host)?.includes(address) ?? false
     await sleep(isListed ? DNS_FOLLOWS_MS : LOOK_EVERY_MS, undefined, { ref: false })
-    isKnown = isListed && (await isOnlyAddress(host, address))
+    const answers = Array.from({ length: QUERIES }, async () => isListed && isOnlyAddress(host, address))
+    isKnown = (await Promise.all(answers)).every(Boolean)
   }
 }
 

@@ -129,8 +129,8 @@ server:
   updateStrategy: RollingUpdate
   # -- Whether helm runs [a hook](#upgrades) that moves the role of primary to pod 0 before the servers are replaced.
   primaryLastHook: true
-  # -- How long a new replica waits at most for the sentinels and DNS to find it before it is ready, seconds; also the
-  # StatefulSet's minReadySeconds. Keep it above the time for which the cluster caches names (30 s in CoreDNS).
+  # -- How long a new replica waits at most for the sentinels and DNS to find it before it is ready, seconds.
+  # Keep it above the time for which the cluster caches names (30 s in CoreDNS).
   minReadySeconds: 35
   # -- How long the save at the end may take, seconds. With handoverSeconds and a margin it makes
   # terminationGracePeriodSeconds.

@@ -21,7 +21,7 @@ affinity:
           labelSelector:
             matchLabels:
               {{- $labels | nindent 14 }}
-          {{- if and (eq .component "proxy") (semverCompare ">=1.29-0" .root.Capabilities.KubeVersion.Version) }}
+          {{- if and (eq .component "proxy") (semverCompare ">=1.31-0" .root.Capabilities.KubeVersion.Version) }}
           # In a rolling update the old pods would repel the new ones from their nodes, and so drive them together.
           matchLabelKeys: [pod-template-hash]
           {{- end }}
@@ -256,4 +256,17 @@ kubectl drain refuses a pod with an emptyDir.
 {{- /* The manager and the tasks run where those may. */ -}}
 {{- define "holdfast.taskPlacement" -}}
 {{- include "holdfast.placement" (dict "root" . "component" "task" "part" (pick (include "holdfast.taskValues" . | fromJson) "nodeSelector" "tolerations" "priorityClassName" | merge (dict "antiAffinity" "none"))) -}}
+{{- end -}}
+
+{{- /*
+How a StatefulSet is updated; takes the type. Without a partition, Kubernetes makes a low pod from the old revision,
+and 1.37 deletes that pod again, for ever. No StatefulSet has minReadySeconds: 1.37 deletes all outdated pods at once
+that have been ready for less than that. The pods' readiness has the waits instead (cli/kubernetes/arrival.ts).
+*/ -}}
+{{- define "holdfast.updateStrategy" -}}
+updateStrategy:
+  type: {{ . }}
+  {{- if eq . "RollingUpdate" }}
+  rollingUpdate: {partition: 0}
+  {{- end }}
 {{- end -}}

@@ -10,9 +10,7 @@ spec:
   serviceName: {{ include "holdfast.fullname" . }}-sentinels
   replicas: {{ $sentinel.replicas }}
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: RollingUpdate
-  minReadySeconds: {{ int $sentinel.minReadySeconds }}
+  {{- include "holdfast.updateStrategy" "RollingUpdate" | nindent 2 }}
   {{- if $sentinel.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain

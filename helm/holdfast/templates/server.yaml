@@ -18,11 +18,7 @@ spec:
   replicas: {{ $server.replicas }}
   # All start at once: the sentinels or the cluster say which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: {{ $server.updateStrategy }}
-  {{- if not $shard }}
-  minReadySeconds: {{ int $server.minReadySeconds }}
-  {{- end }}
+  {{- include "holdfast.updateStrategy" $server.updateStrategy | nindent 2 }}
   {{- if (include "holdfast.hasVolumes" $) }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $server.persistence.whenDeleted }}

@@ -225,10 +225,22 @@ describe('helm', () => {
     expect(config.includes('io-threads 3')).toBe(size === 'large.yaml')
   })
 
-  test('an update waits longer than names are cached, so that a majority of sentinels stays reachable', () => {
-    for (const { kind, spec } of render(knownSecrets)) {
-      if (kind === 'StatefulSet') expect(spec).toMatchObject({ minReadySeconds: 35 })
-    }
+  test('no StatefulSet has a setting by which Kubernetes 1.37 deletes pods together, or for ever', () => {
+    const sets = render({ 'server.updateStrategy': 'OnDelete' }).filter(({ kind }) => kind === 'StatefulSet')
+    expect(sets.map(({ spec }) => [spec.minReadySeconds, spec.updateStrategy])).toEqual([
+      [undefined, { type: 'RollingUpdate', rollingUpdate: { partition: 0 } }],
+      [undefined, { type: 'OnDelete' }],
+    ])
+  })
+
+  test.each([
+    ['1.30.3', false],
+    ['1.31.0', true],
+  ])('for Kubernetes %s, an affinity has matchLabelKeys: %s', (version, isKept) => {
+    const [{ spec }] = render({}, `--kube-version=${version}`, '-s=templates/proxy.yaml').filter(
+      ({ kind }) => kind === 'Deployment',
+    )
+    expect(JSON.stringify(spec.template.spec.affinity).includes('matchLabelKeys')).toBe(isKept)
   })
 
   test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', async () => {

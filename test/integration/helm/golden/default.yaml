@@ -1428,7 +1428,8 @@
     podManagementPolicy: Parallel
     updateStrategy:
       type: RollingUpdate
-    minReadySeconds: 35
+      rollingUpdate:
+        partition: 0
     persistentVolumeClaimRetentionPolicy:
       whenDeleted: Retain
       whenScaled: Delete
@@ -1674,7 +1675,8 @@
     podManagementPolicy: Parallel
     updateStrategy:
       type: RollingUpdate
-    minReadySeconds: 35
+      rollingUpdate:
+        partition: 0
     persistentVolumeClaimRetentionPolicy:
       whenDeleted: Retain
       whenScaled: Retain
