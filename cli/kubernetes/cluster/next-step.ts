@@ -1,6 +1,6 @@
 /**
  * What the manager does next, as a function of the StatefulSets and of what their pods say. The order is what
- * keeps the slots safe: a shard is kept from deletion before it gets any, and deleted after it has none.
+ * keeps the slots safe: a shard is deleted only when it has none.
  */
 import { openSlots } from '../../jobs/cluster/legacy-move.ts'
 import { idsOf, infoOf, isHeard, isLinked, lackOfAgreement, lackOfService } from '../../jobs/cluster/nodes.ts'
@@ -10,36 +10,37 @@ import { type HeardPod, heardOf, type Inventory, podOf } from './inventory.ts'
 import { findings, type Loss, ownersIn, type Repair, silence } from './repairs.ts'
 import type { ShardSet } from './stateful-sets.ts'
 
-/** As in the chart's schema. These shards are never removed, and the manager may not change them. */
-const SHARDS_MIN = 3
-
 export type Step =
   | { readonly kind: 'rest' }
   | { readonly kind: 'wait'; readonly why: string }
   | { readonly kind: 'repair'; readonly repairs: readonly Repair[]; readonly why: string }
   | Loss
-  | { readonly kind: 'keep' | 'create' | 'delete'; readonly sets: readonly ShardSet[] }
+  | { readonly kind: 'create' | 'delete'; readonly sets: readonly ShardSet[] }
   /** Founds the shard of this primary, or brings its record to these pods. */
   | { readonly kind: 'record'; readonly primary: string; readonly pods: Members }
   /** Adds these shards, and divides the slots evenly among all but the nodes that leave. */
   | { readonly kind: 'balance'; readonly sets: readonly ShardSet[]; readonly leaving: readonly string[] }
   | { readonly kind: 'remove'; readonly leaving: readonly string[] }
 
-/** @param shards how many are to have slots: the StatefulSets with the lowest numbers */
-export function nextStep(inventory: Inventory, sets: readonly ShardSet[], shards: number): Step {
+/**
+ * @param shards how many are to have slots: the StatefulSets with the lowest numbers
+ * @param isNew the release has volumes, and has never been founded
+ */
+export function nextStep(
+  inventory: Inventory,
+  sets: readonly ShardSet[],
+  shards: number,
+  isNew: boolean,
+): Step {
   const { cluster } = inventory
   const wanted = sets.filter(({ number }) => number < shards)
   const surplus = sets.filter(({ number }) => number >= shards)
-  const unkept = sets.filter(
-    set =>
-      set.number >= SHARDS_MIN && !set.isKept && (set.number < shards || ownersIn(inventory, set).length > 0),
-  )
-  if (unkept.length > 0) return { kind: 'keep', sets: unkept }
   const missing = wanted.length < shards ? [`Only ${wanted.length} of ${shards} StatefulSets exist.`] : []
   if (inventory.members.length === 0) {
+    // Their pods may never start, or take the room that the others need.
+    if (isNew && surplus.length > 0) return { kind: 'delete', sets: surplus }
     // A pod that is silent may have the cluster on its volume.
-    const needed = inventory.pods.filter(({ shard }) => shard.number < shards || shard.isKept)
-    const [why] = [...missing, ...needed.filter(pod => heardOf(pod) === null).map(silence)]
+    const [why] = [...missing, ...inventory.pods.filter(pod => heardOf(pod) === null).map(silence)]
     return why === undefined ? { kind: 'create', sets: wanted } : { kind: 'wait', why }
   }
   const found = [...missing, ...findings(inventory, sets, shards)]

@@ -93,7 +93,7 @@ export class ShardKeeper {
     const inventory = await this.ask(sets)
     await this.spreadSecret(inventory)
     const { mark } = await this.roster.read()
-    const next = nextStep(inventory, sets, this.shards)
+    const next = nextStep(inventory, sets, this.shards, mark === 'unset')
     const step = mark === 'set' ? withoutLoss(next, this.roster.remedy) : next
     const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
     switch (step.kind) {
@@ -109,9 +109,6 @@ export class ShardKeeper {
         this.pending = step.why
         for (const repair of repairs) await this.repair(repair)
         return repairs.length > 0 ? PAUSE_MS.working : this.wait(step.why)
-      case 'keep':
-        for (const set of step.sets) await this.sets.keep(set)
-        return 0
       case 'delete':
         // The release may have changed while the pods were asked.
         await this.currentSets()

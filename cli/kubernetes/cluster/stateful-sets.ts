@@ -4,8 +4,6 @@ import type { Api } from '../api.ts'
 
 /** On the first shard: how many the release wants. */
 const SHARDS = 'holdfast.io/shards'
-/** Tools do not delete an object that has these, although the release no longer renders it. */
-const KEPT = { 'helm.sh/resource-policy': 'keep' }
 
 export interface ShardSet {
   readonly name: string
@@ -14,8 +12,6 @@ export interface ShardSet {
   readonly size: number
   /** How many of its pods are to vote, if the others are only there until the sync set has shrunk. */
   readonly voters?: number | undefined
-  /** Whether an upgrade or a rollback to fewer shards leaves it alone. */
-  readonly isKept: boolean
 }
 
 export interface Release {
@@ -47,11 +43,10 @@ export class StatefulSets {
     const text = await this.ask('GET', '?labelSelector=app.kubernetes.io%2Fcomponent%3Dserver')
     const { items } = JSON.parse(text) as { items: Listed[] }
     const prefix = `${this.fullname}-shard-`
-    const sets = items.flatMap(({ metadata: { name, uid, annotations = {} }, spec }): ShardSet[] => {
+    const sets = items.flatMap(({ metadata: { name, uid }, spec }): ShardSet[] => {
       const number = name.slice(prefix.length)
       if (!name.startsWith(prefix) || !/^\d+$/.test(number)) return []
-      const isKept = Object.entries(KEPT).every(([key, value]) => annotations[key] === value)
-      return [{ name, uid, number: Number(number), size: spec.replicas, isKept }]
+      return [{ name, uid, number: Number(number), size: spec.replicas }]
     })
     const named = (name: string) => items.find(({ metadata }) => metadata.name === name)
     return {
@@ -59,15 +54,6 @@ export class StatefulSets {
       sets: sets.sort((a, b) => a.number - b.number),
       hasOtherMode: named(this.fullname) !== undefined,
     }
-  }
-
-  /**
-   * The subresource takes annotations but no pod template, with which any Secret could be mounted. Roles of
-   * the user's may allow only the whole object.
-   */
-  async keep({ name }: ShardSet): Promise<void> {
-    const patch = { metadata: { annotations: KEPT } }
-    await this.ask('PATCH', `/${name}/status`, patch).catch(() => this.ask('PATCH', `/${name}`, patch))
   }
 
   /** Fails if the shard has been made anew since it was read. */

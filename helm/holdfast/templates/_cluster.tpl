@@ -26,14 +26,13 @@ holdfast.io/shard: {{ quote . }}
 
 {{- /*
 The annotations of a shard's StatefulSet, as JSON; takes the root and the shard. The manager reads the number of shards
-from the first. Helm's resource policy is not here: the manager puts it on the live object, where upgrades and rollbacks
-look for it, while an uninstallation looks at the manifest and so still removes the shard.
+from the first. It alone deletes a shard that the values no longer have, when that has no slots.
 */ -}}
 {{- define "holdfast.shardAnnotations" -}}
 {{- if eq .shard "0" -}}
 {{- dict "holdfast.io/shards" (toString (int .root.Values.cluster.shards)) | toJson -}}
 {{- else if ge (atoi .shard) (include "holdfast.shardsMin" . | atoi) -}}
-{{- dict "argocd.argoproj.io/sync-options" "Prune=false" | toJson -}}
+{{- dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" | toJson -}}
 {{- else -}}
 {}
 {{- end -}}

@@ -55,8 +55,7 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 {{- if .Values.cluster.enabled }}
 {{- $shards := list }}
 {{- range untilStep (include "holdfast.shardsMin" . | atoi) (include "holdfast.shardsMax" . | atoi) 1 }}{{ $shards = printf "%s-shard-%d" $name . | append $shards }}{{ end }}
-# It keeps a shard from being deleted while it has slots, and deletes it when it has none.
-- {apiGroups: [apps], resources: [statefulsets/status], verbs: [patch], resourceNames: {{ toJson $shards }}}
+# It deletes a shard that has given its slots away.
 - {apiGroups: [apps], resources: [statefulsets], verbs: [delete], resourceNames: {{ toJson $shards }}}
 {{ include "holdfast.rules.founder" . }}
 {{- end }}

@@ -1,13 +1,11 @@
+{{- /* A StatefulSet of servers; takes the root, the shard, the checksum and the resources. */ -}}
+{{- define "holdfast.serverObject" -}}
+{{- $shard := .shard }}
+{{- $checksum := .checksum }}
+{{- $resources := .resources }}
+{{- with .root }}
 {{- $server := .Values.server }}
-{{- $checksum := include "holdfast.serverChecksum" . }}
-{{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
-{{- $resources := include "holdfast.serverResources" . }}
-{{- range $shard := include "holdfast.shards" . | fromJsonArray }}
-{{- with $ }}
-{{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
-{{- if $shard }}
----
-{{- end }}
+{{- $part := dict "root" . "part" $server "component" "server" "shard" $shard -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -19,7 +17,7 @@ spec:
   # All start at once: the sentinels or the cluster say which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
   {{- include "holdfast.updateStrategy" $server.updateStrategy | nindent 2 }}
-  {{- if (include "holdfast.hasVolumes" $) }}
+  {{- if (include "holdfast.hasVolumes" .) }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $server.persistence.whenDeleted }}
     whenScaled: {{ $server.persistence.whenScaled }}
@@ -163,11 +161,11 @@ spec:
         {{- include "holdfast.followVolumes" . | trim | nindent 8 }}
         {{- end }}
         {{- include "holdfast.yaml" $server.extraVolumes | nindent 8 }}
-        {{- if not (include "holdfast.hasVolumes" $) }}
+        {{- if not (include "holdfast.hasVolumes" .) }}
         - name: data
           emptyDir: {}
         {{- end }}
-  {{- if (include "holdfast.hasVolumes" $) }}
+  {{- if (include "holdfast.hasVolumes" .) }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -186,5 +184,23 @@ spec:
           requests:
             storage: {{ $server.persistence.size }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{- $shared := dict "root" . "checksum" (include "holdfast.serverChecksum" .) "resources" (include "holdfast.serverResources" .) }}
+{{- include "holdfast.guardMajority" $shared }}
+{{- range $shard := include "holdfast.shards" . | fromJsonArray }}
+{{- $object := set $shared "shard" $shard | include "holdfast.serverObject" }}
+{{- if $shard }}
+---
+{{- end }}
+{{- if ge (atoi $shard) (include "holdfast.shardsMin" $ | atoi) }}
+# Upgrades and rollbacks obey the resource policy of the live object. An uninstallation does not look into a list.
+apiVersion: apps/v1
+kind: StatefulSetList
+items:
+  - {{ $object | indent 4 | trim }}
+{{- else }}
+{{ $object }}
 {{- end }}
 {{- end }}

@@ -71,9 +71,10 @@ test('only nodes reach the bus, and they and the manager reach the Kubernetes AP
   expect(rulesWith('holdfast-manager', 'egress', 6379)).toHaveLength(1)
 })
 
-test('Argo CD prunes no shard that may be removed, and an uninstallation leaves none', () => {
+test('neither helm nor Argo CD prunes a shard that may be removed', () => {
   expect(find(manifest, 'StatefulSet', shards[3]!).metadata.annotations).toEqual({
     'argocd.argoproj.io/sync-options': 'Prune=false',
+    'helm.sh/resource-policy': 'keep',
   })
 })
 

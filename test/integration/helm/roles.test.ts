@@ -55,8 +55,7 @@ describe.each<Values>([
   })
 
   test('no right makes a pod, runs a command in one, or changes a pod template', () => {
-    const named =
-      /^(patch (secrets|configmaps|pods|statefulsets\/(status|scale))|delete (pods|statefulsets))$/
+    const named = /^(patch (secrets|configmaps|pods|statefulsets\/scale)|delete (pods|statefulsets))$/
     const unnamed = /^(create (events|pods\/eviction)|(list|watch) (pods|statefulsets|endpointslices))$/
     const isHarmless = ({ verb, resource, names }: Right): boolean =>
       unnamed.test(`${verb} ${resource}`) ||

@@ -31,7 +31,7 @@ interface Scene {
   sizes?: number[]
   /** As in `ShardSet`, for all of them. */
   voters?: number
-  isKept?: boolean
+  isNew?: boolean
   isMarked?: boolean
 }
 
@@ -51,10 +51,10 @@ function stepIn({
   shards = 3,
   sizes = [1, 1, 1],
   voters,
-  isKept = true,
+  isNew = false,
   isMarked,
 }: Scene): string {
-  const sets = sizes.map((size, number) => ({ name: `s${number}`, number, size, voters, isKept }))
+  const sets = sizes.map((size, number) => ({ name: `s${number}`, number, size, voters }))
   const answerOf = (pod: string): Partial<AskedPod> => {
     const node = [...others, ...known].find(each => each.pod === pod && !each.isDown)
     if (node === undefined) return { answer: new Mistake(`${pod} is silent.`) }
@@ -83,7 +83,7 @@ function stepIn({
       }
     }),
   )
-  const next = nextStep(inventoryOf(pods), sets, shards)
+  const next = nextStep(inventoryOf(pods), sets, shards, isNew)
   const step = isMarked ? withoutLoss(next, 'Accept it.') : next
   if (step.kind === 'wait') return `wait: ${step.why}`
   if (step.kind === 'replace') return `begin empty on ${step.pods.map(({ name }) => name)}`
@@ -107,17 +107,14 @@ test('a cluster is formed only when every pod that may have one says that it has
   expect(stepIn({ known: [], others })).toBe('create s0,s1,s2')
   expect(stepIn({ known: [], others: others.slice(1) })).toBe('wait: 0-0 is silent.')
   expect(stepIn({ known: [], others, sizes: FOUR })).toBe('wait: 3-0 is silent.')
-  expect(stepIn({ known: [], others, sizes: FOUR, isKept: false })).toBe('create s0,s1,s2')
+  expect(stepIn({ known: [], others, sizes: FOUR, isNew: true })).toBe('delete s3')
   expect(stepIn({ known: [], others, shards: 4 })).toBe('wait: Only 3 of 4 StatefulSets exist.')
   const begun = [a, b, c].map(node => ({ ...node, knows: [] }))
   expect(stepIn({ known: [], others: begun })).toBe('create s0,s1,s2')
 })
 
-test('a shard is kept from deletion before it gets slots', () => {
-  const scene = { known: [a, b, c], others: [blank('3-0')], sizes: FOUR, shards: 4 }
-  expect(stepIn({ ...scene, isKept: false })).toBe('keep s3')
-  expect(stepIn(scene)).toBe('balance s3')
-  expect(stepIn({ known: [...four, d], sizes: FOUR, isKept: false })).toBe('keep s3')
+test('a new shard gets slots', () => {
+  expect(stepIn({ known: [a, b, c], others: [blank('3-0')], sizes: FOUR, shards: 4 })).toBe('balance s3')
 })
 
 test('a shard is deleted only when all slots are elsewhere', () => {
