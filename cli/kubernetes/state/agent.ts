@@ -29,6 +29,7 @@ import { certificateOf, changeOfFixed, type State } from './state.ts'
 import { checkCopy, FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
 
 const LOOK_EVERY_MS = 100
+const RESIZE_MS = 10_000
 /** After a switch of TLS, the proxies have this long to get the replies to their last requests. */
 const OLD_CONNECTIONS_MS = 2000
 
@@ -73,6 +74,7 @@ export class Agent {
       env.HOLDFAST_CONFIG = runPath(env, 'chart.conf')
       putFile(env.HOLDFAST_CONFIG, latin1Bytes(this.configOf(this.state!)))
     }
+    if (given.HOLDFAST_MEMORY_LIMIT) followResizes(env)
     subscribe(TOKEN_CHANNEL, news => {
       ;(news as TokenNews).token = this.state!.controlToken
     })
@@ -110,7 +112,7 @@ export class Agent {
       ...linksOf(state),
       'control-tls': own.hasControlTls ? 'yes' : undefined,
       ...(part === 'server'
-        ? serverDirectives(state, own)
+        ? serverDirectives(state, own, Number(given.HOLDFAST_MEMORY_LIMIT))
         : sentinelDirectives(state, required(given, 'HOLDFAST_PRIMARY_NAME'))),
     }
     return `${FROM_STATE}\n${withDirectives(readEdited(given.HOLDFAST_CONFIG!), directives)}`
@@ -165,6 +167,15 @@ export class Agent {
     process.once('exit', () => process.execve!(execPath, [execPath, ...this.args], this.given))
     process.kill(process.pid, 'SIGTERM')
   }
+}
+
+/** Kubernetes can change the limit of a container that runs, but not its variables. */
+function followResizes(env: NodeJS.ProcessEnv): void {
+  let last = process.constrainedMemory()
+  setInterval(() => {
+    const bytes = process.constrainedMemory()
+    if (bytes !== last) env.HOLDFAST_MEMORY_LIMIT = `${(last = bytes)}`
+  }, RESIZE_MS).unref()
 }
 
 /** What a process takes from the state at its start. */

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { TLS_FILES } from '../pod.ts'
-import { backupBufferOf, dataFits, type Memory, maxmemoryInForce } from './memory.ts'
+import { backupBufferOf, dataFits, type Memory, maxmemoryInForce, withinLimit } from './memory.ts'
 import { certificateOf, type Fixed, type State } from './state.ts'
 
 /** The chart writes this above the lines of `server.config` or `sentinel.config`, which overrule others. */
@@ -52,10 +52,12 @@ export function usesNodeUser({ sharing, password }: State): boolean {
   return sharing === 'yes' && password !== ''
 }
 
-export function serverDirectives(state: State, { open = [], memory }: OwnValues): Directives {
+/** @param limit the memory that the pod really has, in bytes */
+export function serverDirectives(state: State, { open = [], memory }: OwnValues, limit = 0): Directives {
   const { modes, sharing, password, rotation } = state
   const shares = sharing === 'no' ? undefined : 'yes'
-  const maxmemory = maxmemoryInForce(memory!, state)!
+  // A pod that waited would use no memory, and so would never get more from the autoscaler.
+  const maxmemory = maxmemoryInForce(withinLimit(memory!, limit), state) ?? maxmemoryInForce(memory!, state)!
   const isOn = modes.quorumWrites !== 'no'
   return {
     'shared-config': shares,

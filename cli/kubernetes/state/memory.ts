@@ -22,6 +22,12 @@ export interface Memory {
   readonly isCluster: boolean
 }
 
+/** For a pod that an autoscaler has given a lower limit than the values. A computed `maxmemory` follows it. */
+export function withinLimit(memory: Memory, limit: number): Memory {
+  if (!memory.isComputed || !(limit > RUNTIME && limit < memory.limit)) return memory
+  return { ...memory, limit, maxmemory: Math.min(memory.maxmemory, Math.floor((limit - RUNTIME) * 0.75)) }
+}
+
 export function backupBufferOf(maxmemory: number): number {
   return Math.min(Math.max(Math.floor((maxmemory || 2 ** 30) / 8), 8 * MIB), 128 * MIB)
 }

@@ -7,12 +7,37 @@ the template that does not exist, and prints the message as its name.
 {{- include . dict -}}
 {{- end -}}
 
-{{- /* Unlike the name of a release, that of a Service has no dots and begins with a letter. */ -}}
+{{- /* Unlike the name of a release or an alias, that of a Service has no dots or capitals, and begins with a letter. */ -}}
 {{- define "holdfast.fullname" -}}
-{{- $name := default .Chart.Name .Values.nameOverride -}}
+{{- $name := default .Chart.Name .Values.nameOverride | lower | replace "_" "-" -}}
 {{- $full := contains $name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
-{{- $full = regexMatch "^[0-9]" $full | ternary (print "r" $full) $full | replace "." "-" -}}
-{{- default $full .Values.fullnameOverride | trunc 40 | trimAll "-" -}}
+{{- $full = regexMatch "^[0-9]" $full | ternary (print "r" $full) $full | replace "." "-" | trimAll "-" -}}
+{{- if .Values.fullnameOverride -}}
+{{ .Values.fullnameOverride }}
+{{- else if gt (len (trimSuffix "-holdfast" $full)) 40 -}}
+{{- if not .Values.rbac.fullname }}{{ $_ := include "holdfast.shortened" (dict "root" . "full" $full) | set .Values.rbac "fullname" }}{{ end -}}
+{{ .Values.rbac.fullname }}
+{{- else -}}
+{{ trunc 40 $full | trimAll "-" }}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+A name that is too long ends with a digest; takes the root and that name. 0.7.0 only cut it, and its objects and volumes
+keep that name. A rendering that cannot see them must not guess, because the release would begin empty under the other.
+*/ -}}
+{{- define "holdfast.shortened" -}}
+{{- $cut := trunc 40 .full | trimAll "-" -}}
+{{- $name := printf "%s-%s" (trunc 31 .full | trimAll "-") (sha256sum .full | trunc 8) -}}
+{{- if not (include "holdfast.seesCluster" .root) -}}
+{{- include "holdfast.refuse" (printf "fullnameOverride: %s has more than 40 characters. Set this value to %s, or to %s if the release began with 0.7.0" .full $name $cut) -}}
+{{- end -}}
+{{- $own := include "holdfast.selector" .root | fromYaml -}}
+{{- range list (list "Secret" "%s-state") (list "PersistentVolumeClaim" "data-%s-0") (list "PersistentVolumeClaim" "data-%s-shard-0-0") -}}
+{{- $labels := lookup "v1" (first .) (include "holdfast.namespaceName" $.root) (printf (last .) $cut) | dig "metadata" "labels" dict -}}
+{{- if deepEqual $own (pick $labels "app.kubernetes.io/name" "app.kubernetes.io/instance") }}{{ $name = $cut }}{{ end -}}
+{{- end -}}
+{{- $name -}}
 {{- end -}}
 
 {{- /* The namespace as a value of YAML, where 2024 without quotes is a number. */ -}}
@@ -75,11 +100,16 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- toYaml $context -}}
 {{- end -}}
 
+{{- /* global.imageRegistry takes the place of the repository's host, which has a dot or a port, or is localhost. */ -}}
 {{- define "holdfast.image" -}}
+{{- $repository := .Values.image.repository -}}
+{{- with (.Values.global).imageRegistry -}}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .) (regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" $repository "") -}}
+{{- end -}}
 {{- if .Values.image.digest -}}
-{{ .Values.image.repository }}@{{ .Values.image.digest }}
+{{ $repository }}@{{ .Values.image.digest }}
 {{- else -}}
-{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
+{{ $repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
 {{- end -}}
 {{- end -}}
 
@@ -153,13 +183,6 @@ control-token
 {{- /* How the control ports are asked: HTTP or HTTPS. */ -}}
 {{- define "holdfast.controlScheme" -}}
 {{- ternary "HTTPS" "HTTP" .Values.tls.enabled -}}
-{{- end -}}
-
-{{- /* The class of a volume: `-` is none at all, for volumes that somebody has made. */ -}}
-{{- define "holdfast.storageClass" -}}
-{{- if . }}
-storageClassName: {{ eq . "-" | ternary "" . | quote }}
-{{- end }}
 {{- end -}}
 
 {{- /* The ports of a server or a sentinel, and TLS between all of them; takes the root and the port. */ -}}

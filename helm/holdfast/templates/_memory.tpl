@@ -8,6 +8,11 @@
 {{- mulf (trimSuffix $unit $text | float64) (get $units $unit | float64) | int64 -}}
 {{- end -}}
 
+{{- /* Bytes of a quantity as Kubernetes shows it, with a fraction of a byte in thousandths. */ -}}
+{{- define "holdfast.shownBytes" -}}
+{{- hasSuffix "m" (toString .) | ternary (div (trimSuffix "m" (toString .)) 1000) (include "holdfast.bytes" .) -}}
+{{- end -}}
+
 {{- /* A server's memory limit in bytes; 0 without one. */ -}}
 {{- define "holdfast.limit" -}}
 {{- ((.Values.server.resources).limits).memory | default 0 | include "holdfast.bytes" -}}
@@ -60,7 +65,7 @@ take less of it where proxies or backups need the room (cli/kubernetes/state/mem
 
 {{- /* The resources of the running servers as JSON, if the values leave their limit and maxmemory as they are. */ -}}
 {{- define "holdfast.keptResources" -}}
-{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) | default dict -}}
+{{- $running := include "holdfast.running" (dict "root" . "kind" "StatefulSet" "name" (include "holdfast.firstServerSet" .)) | fromJson -}}
 {{- $resources := dig "spec" "template" "spec" "containers" (list dict) $running | first | dig "resources" dict | default dict -}}
 {{- $has := (include "holdfast.has" . | fromJson).maxmemory | int64 -}}
 {{- $amount := include "holdfast.maxmemory" . | int64 -}}
@@ -92,9 +97,7 @@ larger one they might no longer fit on the nodes of their volumes.
 {{- if eq (toString ($resources.requests).memory) "auto" -}}
 {{- $request := include "holdfast.fullMiB" (dict "root" . "maxmemory" (include "holdfast.maxmemory" .)) | add 64 | max 512 -}}
 {{- range list ($resources.limits).memory ((include "holdfast.keptResources" . | fromJson).requests).memory | compact -}}
-{{- /* Kubernetes shows a fraction of a byte in thousandths. */ -}}
-{{- $bytes := hasSuffix "m" (toString .) | ternary (div (trimSuffix "m" (toString .)) 1000) (include "holdfast.bytes" .) -}}
-{{- $request = div $bytes 1048576 | min $request -}}
+{{- $request = div (include "holdfast.shownBytes" .) 1048576 | min $request -}}
 {{- end -}}
 {{- $_ := set $resources.requests "memory" (printf "%dMi" $request) -}}
 {{- end -}}

@@ -61,7 +61,7 @@ on a look into the cluster. Helm looks there only to refuse, to write its notes,
 {{- define "holdfast.guardState" -}}
 {{- $state := include "holdfast.state" . | fromJson -}}
 {{- $name := include "holdfast.stateSecret" . -}}
-{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) (include "holdfast.firstServerSet" .) -}}
+{{- $running := include "holdfast.running" (dict "root" . "kind" "StatefulSet" "name" (include "holdfast.firstServerSet" .)) | fromJson -}}
 {{- if gt (int $state.format) 1 -}}
 {{- include "holdfast.refuse" (printf "The Secret %s has a state of format %d, and this chart reads only format 1. Use the later release that has written it" $name (int $state.format)) -}}
 {{- else if and $state (not (and (kindIs "map" $state.modes) (kindIs "map" $state.fixed) (kindIs "map" $state.needs))) -}}

@@ -75,11 +75,13 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   {{- include "holdfast.podSecurityContext" .root | nindent 2 }}
-{{- with .root.Values.image.pullSecrets }}
+{{- $secrets := list }}
+{{- range concat ((.root.Values.global).imagePullSecrets | default list) .root.Values.image.pullSecrets }}
+{{- $secrets = kindIs "map" . | ternary . (dict "name" .) | append $secrets | uniq }}
+{{- end }}
+{{- with $secrets }}
 imagePullSecrets:
-  {{- range . }}
-  - name: {{ . }}
-  {{- end }}
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
 

@@ -48,7 +48,7 @@ install and upgrade can look into the cluster for this.
 {{- define "holdfast.guardMajority" -}}
 {{- $root := .root -}}
 {{- if ne ((include "holdfast.has" $root | fromJson).quorumWrites | default "no") "no" -}}
-{{- $running := lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" $root) (include "holdfast.firstServerSet" $root) | default dict -}}
+{{- $running := include "holdfast.running" (dict "root" $root "kind" "StatefulSet" "name" (include "holdfast.firstServerSet" $root)) | fromJson -}}
 {{- $before := dig "spec" "replicas" 0 $running | int -}}
 {{- $after := int $root.Values.server.replicas -}}
 {{- $needed := add (div $before 2) 1 -}}

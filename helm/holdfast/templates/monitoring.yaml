@@ -107,7 +107,8 @@ metadata:
   name: {{ include "holdfast.fullname" $ }}-dashboard-{{ base $path | trimSuffix ".json" }}
   {{- include "holdfast.metadata" (dict "root" $ "labels" (dict $.Values.metrics.dashboards.label "1") "own" $.Values.metrics.dashboards.annotations) }}
 data:
-  {{ base $path }}: |-
+  {{- /* Grafana's sidecar writes the keys of all charts into one directory. */}}
+  holdfast-{{ base $path }}: |-
     {{- $.Files.Get $path | nindent 4 }}
 {{- end }}
 {{- end }}

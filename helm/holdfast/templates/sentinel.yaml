@@ -120,9 +120,6 @@ spec:
           app.kubernetes.io/component: sentinel
       spec:
         accessModes: [ReadWriteOnce]
-        {{- include "holdfast.storageClass" $sentinel.persistence.storageClass | trim | nindent 8 | trimSuffix "\n        " }}
-        resources:
-          requests:
-            storage: {{ $sentinel.persistence.size }}
+        {{- include "holdfast.claim" (dict "root" . "component" "sentinel" "name" (printf "%s-sentinel" (include "holdfast.fullname" .))) | nindent 8 }}
   {{- end }}
 {{- end }}

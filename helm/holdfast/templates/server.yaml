@@ -44,9 +44,11 @@ spec:
           command: [node, /app/kubernetes/main.js, {{ if $shard }}cluster-node{{ else }}server{{ end }}]
           {{- include "holdfast.container" $part | nindent 10 }}
             {{- include "holdfast.nodeEnvironment" . | nindent 12 }}
-            {{- with include "holdfast.limit" . | int64 }}
+            {{- if include "holdfast.limit" . | int64 }}
+            # An autoscaler may give the pod another limit than this manifest has.
             - name: HOLDFAST_MEMORY_LIMIT
-              value: {{ quote . }}
+              valueFrom:
+                resourceFieldRef: {resource: limits.memory, divisor: "1"}
             {{- end }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
@@ -179,10 +181,7 @@ spec:
       spec:
         accessModes:
           {{- toYaml $server.persistence.accessModes | nindent 10 }}
-        {{- include "holdfast.storageClass" $server.persistence.storageClass | trim | nindent 8 | trimSuffix "\n        " }}
-        resources:
-          requests:
-            storage: {{ $server.persistence.size }}
+        {{- include "holdfast.claim" (dict "root" . "component" "server" "name" (include "holdfast.serverSet" $part)) | nindent 8 }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -384,23 +384,41 @@ test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () =
   expect(configMaps).toHaveLength(boards.length)
   for (const { data } of configMaps) {
     const [[name, text]] = Object.entries(data as Record<string, string>) as [[string, string]]
-    expect(JSON.parse(text)).toEqual(JSON.parse(made.get(`dashboards/${name}`)!))
+    expect(JSON.parse(text)).toEqual(JSON.parse(made.get(`dashboards/${/^holdfast-(.*)/.exec(name)![1]}`)!))
   }
   expect(manifest.some(({ kind }) => kind === 'PrometheusRule')).toBe(true)
 })
 
-test('the chart can be a part of another, on a condition', () => {
+test('the chart can be a part of another, under an alias and with its global values', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
   const about = { apiVersion: 'v2', name: 'shop', version: '1.0.0' }
-  const dependencies = [{ name: 'holdfast', version: '*', condition: 'holdfast.enabled' }]
+  const dependencies = [
+    { name: 'holdfast', version: '*', alias: 'pageCache', condition: 'pageCache.enabled' },
+  ]
   writeFileSync(join(directory, 'Chart.yaml'), stringify({ ...about, dependencies }))
-  const values = { global: { region: 'north' }, holdfast: { enabled: true, server: { replicas: 2 } } }
-  writeFileSync(join(directory, 'values.yaml'), stringify(values))
+  const global = {
+    region: 'north',
+    imageRegistry: 'mirror.example:5000',
+    imagePullSecrets: ['one', { name: 'two' }],
+    storageClass: 'fast',
+  }
+  const pageCache = {
+    enabled: true,
+    image: { repository: 'registry.example/data/holdfast', tag: 'x', pullSecrets: ['two', 'three'] },
+    sentinel: { persistence: { storageClass: 'slow' } },
+  }
+  writeFileSync(join(directory, 'values.yaml'), stringify({ global, pageCache }))
   cpSync(chartDirectory, join(directory, 'charts/holdfast'), { recursive: true })
   const { code, text } = helm('template', 'shop', directory)
   rmSync(directory, { recursive: true })
   expect([code, code === 0 ? '' : text]).toEqual([0, ''])
-  expect(find(parseManifest(text), 'StatefulSet', 'shop-holdfast').spec).toMatchObject({ replicas: 2 })
+  const specOf = (name: string) => find(parseManifest(text), 'StatefulSet', name).spec
+  expect(specOf('shop-pagecache').template.spec).toMatchObject({
+    imagePullSecrets: [{ name: 'one' }, { name: 'two' }, { name: 'three' }],
+    containers: [{ image: 'mirror.example:5000/data/holdfast:x' }],
+  })
+  const classOf = (name: string) => specOf(name).volumeClaimTemplates[0].spec.storageClassName
+  expect(['shop-pagecache', 'shop-pagecache-sentinel'].map(classOf)).toEqual(['fast', 'slow'])
 })
 
 test('the chart packs', () => {

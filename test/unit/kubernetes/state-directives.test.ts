@@ -7,7 +7,7 @@ import {
   transportOf,
   withDirectives,
 } from '../../../cli/kubernetes/state/directives.ts'
-import { memoryOf, STATE } from '../../support/kubernetes/states.ts'
+import { MIB, memoryOf, STATE } from '../../support/kubernetes/states.ts'
 
 const OWN = { fixed: {}, hasControlTls: false, open: ['quorum-writes'], memory: memoryOf(1024) }
 const linesOf = (text: string) => text.split('\n').filter(Boolean)
@@ -46,4 +46,10 @@ test('a certificate is loaded before TLS takes over the port', () => {
   const file = { 'tls-cert-file': '/tls/tls.crt' }
   expect(of(false)).toMatchObject({ ...file, port: 7000, 'tls-port': 0, 'tls-replication': 'no' })
   expect(of(true)).toMatchObject({ ...file, port: 0, 'tls-port': 7000, 'tls-replication': 'yes' })
+})
+
+test('a computed maxmemory follows a limit that an autoscaler has lowered, as far as the data allows', () => {
+  const under = (limitMib: number, state = STATE) => serverDirectives(state, OWN, limitMib * MIB).maxmemory
+  const full = { ...STATE, needs: { maxmemory: 600 * MIB, limit: 728 * MIB } }
+  expect([under(512), under(2048), under(512, full)]).toEqual([288 * MIB, 672 * MIB, 672 * MIB])
 })

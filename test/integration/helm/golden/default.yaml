@@ -1800,7 +1800,10 @@
               - name: TMPDIR
                 value: /data
               - name: HOLDFAST_MEMORY_LIMIT
-                value: "1073741824"
+                valueFrom:
+                  resourceFieldRef:
+                    resource: limits.memory
+                    divisor: "1"
               - name: HOLDFAST_DOMAIN
                 value: holdfast-data.default.svc.cluster.local
               - name: HOLDFAST_PORT
