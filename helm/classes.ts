@@ -156,11 +156,7 @@ const REFUSED = {
   ...below(['server', 'sentinel'], { port: 7000 }),
   'server.primaryPort': 7000,
   'server.sharedConfig': 'no',
-  ...below(['server.persistence', 'sentinel.persistence'], {
-    enabled: false,
-    size: '9Gi',
-    storageClass: 'fast',
-  }),
+  ...below(['server.persistence', 'sentinel.persistence'], { enabled: false, storageClass: 'fast' }),
   ...below(['server.persistence'], { accessModes: ['ReadWriteOncePod'], annotations: MAP }),
 }
 
@@ -178,6 +174,7 @@ export const CHANGES: readonly Change[] = [
           existingSecret: 'mine',
           controlToken: 'another-control-token',
         }),
+        ...below(['server.persistence', 'sentinel.persistence'], { size: '9Gi', growTo: '9Gi' }),
         'tls.enabled': true,
         'tls.encryptLinks': false,
         'proxy.enabled': false,

@@ -9,8 +9,9 @@ import { Mistake } from '../core/errors/mistake.ts'
 import type { Loan } from '../core/flags/flags.ts'
 import { run, tool } from '../core/flags/subcommand.ts'
 import { ports, shell } from '../core/io/ports.ts'
-import { print, warn } from '../core/output/output.ts'
+import { print } from '../core/output/output.ts'
 import { chartWay, hostIn } from '../core/pod/chart-ways.ts'
+import { takeFindingsFrom } from '../core/pod/findings.ts'
 import { headlessServices, isInside, ownRelease, podNamed, type Release } from '../core/pod/release.ts'
 import { targetFlagsOf } from '../kubernetes/access.ts'
 import { inForce } from '../kubernetes/state/in-force.ts'
@@ -21,9 +22,12 @@ const LOOK_UP_MS = 2000
 const OF_THE_CLUSTER = ['check', 'fix', 'rebalance', 'quorum-writes']
 
 export function settleInPod(program: Command, args: readonly string[]): void {
-  const blocked = inForce(shell().env)?.blocked ?? []
+  inForce(shell().env)
   const release = ownRelease()!
   spareTheServer(release)
+  takeFindingsFrom(async () =>
+    (await import('../kubernetes/status-map.ts')).readFindings(shell().env, release),
+  )
   const cluster = program.commands.find(each => each.name() === 'cluster')!
   for (const verb of cluster.commands.filter(each => OF_THE_CLUSTER.includes(each.name())))
     verb.registeredArguments.at(-1)!.argOptional()
@@ -35,9 +39,6 @@ export function settleInPod(program: Command, args: readonly string[]): void {
   })
   program.hook('preAction', async (_, command) => {
     const words = [command.parent!, command].filter(each => each !== program).map(each => each.name())
-    if (['status', 'doctor'].includes(words[0]!))
-      for (const text of blocked)
-        warn(`A change of this release is blocked, and pods may be waiting for that. ${text}`)
     const known = { ...release, hosts: [...release.hosts, ...(await podAddresses(release, args))] }
     const members = words[0] === 'cluster' && words[1] !== 'create' ? command.args.slice(1) : command.args
     const isNamed = (host: string): boolean => args.some(arg => lowerCase(arg).includes(lowerCase(host)))

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { trim } from '../../shared/bytes/ascii.ts'
+import { anyString, parsed, record } from '../../shared/replication/schema.ts'
 import { required, requiredNumber } from './pod.ts'
 
 /** A server that takes no connection is given up soon, because the next attempt may reach another. */
@@ -15,7 +16,8 @@ const CONNECT_WITHIN_MS = 3000
 const ANSWER_WITHIN_MS = 30_000
 /** How long one watch lasts, and so about how long a connection that has died silently goes unnoticed. */
 const WATCH_SECONDS = 30
-const SHOWN_MAX = 200
+const SHOWN_MAX = 300
+const PATCHES: Readonly<Record<string, string>> = { PATCH: 'merge-patch+json', APPLY: 'apply-patch+yaml' }
 
 /** For `catch`, after a request for an object that may not exist. */
 export function nullIfMissing(error: Error): null {
@@ -35,9 +37,14 @@ export class Api {
     this.port = requiredNumber(env, 'KUBERNETES_SERVICE_PORT')
   }
 
-  /** Resolves with the text of the reply. The body of a PATCH is a merge patch. */
-  async ask(method: string, path: string, body?: object): Promise<string> {
-    return text(await this.send(method, path, body, ANSWER_WITHIN_MS))
+  /** Resolves with the text of the reply. The body of a PATCH is a merge patch; APPLY is server-side. */
+  async ask(
+    method: string,
+    path: string,
+    body?: object,
+    withinMs: number = ANSWER_WITHIN_MS,
+  ): Promise<string> {
+    return text(await this.send(method, path, body, withinMs))
   }
 
   /**
@@ -69,16 +76,17 @@ export class Api {
 
   /** Reads token and certificate each time, because the kubelet renews them. */
   private async send(
-    method: string,
+    verb: string,
     path: string,
     body: object | undefined,
     withinMs: number,
   ): Promise<IncomingMessage> {
     const { directory, host, port } = this
+    const method = verb in PATCHES ? 'PATCH' : verb
     const json = body === undefined ? '' : JSON.stringify(body)
     const headers = {
       authorization: `Bearer ${trim(readFileSync(join(directory, 'token'), 'utf8'))}`,
-      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-type': `application/${PATCHES[verb] ?? 'json'}`,
       'content-length': Buffer.byteLength(json),
       accept: 'application/json',
     }
@@ -93,6 +101,8 @@ export class Api {
     })
     const { statusCode = 0 } = response
     if (statusCode >= 200 && statusCode < 300) return response
-    throw new Error(`${statusCode} ${(await text(response)).slice(0, SHOWN_MAX)}`)
+    const said = await text(response)
+    const reason = parsed(said, record({ message: anyString }))?.message ?? said
+    throw new Error(`${statusCode} ${reason.slice(0, SHOWN_MAX)}`)
   }
 }

@@ -16,6 +16,7 @@ import { conditionsBeside } from './rules/conditions.ts'
 import { memory, persistence } from './rules/data.ts'
 import { quorumWrites } from './rules/quorum.ts'
 import { recordings } from './rules/recording.ts'
+import { release } from './rules/release.ts'
 import { replication, sentinels } from './rules/replication.ts'
 import { type Alert, expression } from './rules/rule.ts'
 
@@ -29,6 +30,7 @@ const measured = [
   quorumWrites,
   sentinels,
   cluster,
+  release,
   persistence,
   memory,
 ]

@@ -1,5 +1,6 @@
 # The chart's values. A line that begins with "# --" describes the value below it; README.md is made of these
-# (npm run chart), and values.schema.json checks what you set.
+# (npm run chart), and values.schema.json checks what you set. A value that is null here is off. Once a release has it, an
+# upgrade may not leave it out: false or "" switches it off.
 
 # -- Replaces the chart's name in the names of objects.
 nameOverride: ""
@@ -55,19 +56,19 @@ auth:
   controlTokenKey: ""
   # -- A Secret with further users, as lines of an ACL file (`user shop on >secret ~shop:* +@all`): those of the
   # servers under the key `server.acl`, those of the sentinels under `sentinel.acl`. A change of it restarts the pods.
-  usersSecret: ""
+  usersSecret: null
 
 tls:
   # -- Whether clients, servers and sentinels speak TLS, and nothing else, and the control ports HTTPS. Clients must [switch with it](#tls).
-  enabled: false
+  enabled: null
   # -- A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager makes them; renewed files are read anew. Empty: the
   # release makes a CA and a certificate once, for ten years.
-  existingSecret: ""
+  existingSecret: null
   # -- Whether the pods [encrypt their links](../../docs/security.md#links-between-nodes) without TLS for clients. `auto`: a new release does, and
   # another keeps what it has; true or false restarts the pods.
   encryptLinks: auto
   # -- Whether clients need a certificate of that CA.
-  clientCertificates: false
+  clientCertificates: null
   # -- Further DNS names for the certificate that the chart makes, such as a load balancer's. Later ones need a new CA, and an event says how to get it.
   extraNames: []
   # -- Further IP addresses, likewise.
@@ -146,8 +147,10 @@ server:
   persistence:
     # -- Whether data is kept on a volume. Without one, a pod that moves to another node begins empty.
     enabled: true
-    # -- Size of each volume.
+    # -- Size of each volume. With helm, a larger one [grows the volumes](../../docs/kubernetes.md#growing-volumes).
     size: 8Gi
+    # -- Grows the volumes to this size, for rendered manifests, whose `size` cannot change.
+    growTo: ""
     # -- Storage class; empty: the cluster's default; `-`: none, for volumes that somebody has made.
     storageClass: ""
     # -- Access modes of the volumes.
@@ -231,8 +234,10 @@ sentinel:
   persistence:
     # -- Whether votes and configuration are kept on a volume. Without one, a sentinel that moves learns them anew.
     enabled: true
-    # -- Size of each volume.
+    # -- Size of each volume. With helm, a larger one [grows the volumes](../../docs/kubernetes.md#growing-volumes).
     size: 128Mi
+    # -- Grows the volumes to this size, for rendered manifests, whose `size` cannot change.
+    growTo: ""
     # -- Storage class; empty: the cluster's default; `-`: none, for volumes that somebody has made.
     storageClass: ""
   # -- Intervals of the probes, seconds.
@@ -472,11 +477,11 @@ metrics:
 
 events:
   # -- A Secret whose `url` gets each event of the journal, such as a failover or a flush, as a POST. A change of it restarts the pods.
-  webhookSecret: ""
+  webhookSecret: null
 
 backup:
   # -- Where the servers keep continuous backups: `s3://bucket/prefix`, or a directory of `server.extraVolumeMounts` that all of them share. Each release needs its own. Empty: each server keeps a day of history on its volume.
-  to: ""
+  to: null
   s3:
     # -- The URL of the store. Empty: Amazon's.
     endpoint: ""
@@ -489,15 +494,15 @@ backup:
   # -- A Secret with the keys `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and, if needed, `AWS_SESSION_TOKEN`. A change needs no restart.
   credentialsSecret: ""
   # -- A Secret whose `key`, of 32 characters or more, encrypts the backups. Keep a copy outside the cluster.
-  keySecret: ""
+  keySecret: null
   # -- The longest time between two snapshots.
   snapshotInterval: 6h
   # -- How far back a restore can go.
   retention: 7d
   restore:
-    # -- The `backup.to` of an earlier release, from which `helm install` fills this one, with the store and Secrets above.
-    from: ""
-    # -- Which history, where several deployments have archived there. The hook's log names them.
+    # -- The `backup.to` of an earlier release, from which a new release is filled before it serves, with the store and Secrets above.
+    from: null
+    # -- Which history, where several deployments have archived there. The restore's log names them.
     history: ""
     # -- The moment to restore, such as `2026-03-01T14:30:00Z`.
     at: latest

@@ -97,8 +97,8 @@ describe.each([
           '-c',
           'holdfast status 2>&1; true',
         ])
-        expect(status).toMatch(/A change of this release is blocked.*The Secret broken/)
-        release.values = { ...values, ...quick }
+        expect(status).toMatch(/warning: The Secret broken/)
+        release.values = { ...values, ...quick, 'tls.enabled': false }
         await release.apply('upgrade')
       })
       release.values = values
@@ -168,6 +168,8 @@ describe.each([
       const servers = 'statefulset -l app.kubernetes.io/component=server'
       const sizes = () => release.kubectl(`get ${servers} -o jsonpath={..status.replicas}`)
       await applications.through('scaled to one server', 'nothing lost', async () => {
+        await release.kubectl('scale deployment holdfast-manager --replicas=0')
+        await release.kubectl('wait --for=delete pod -l app.kubernetes.io/component=manager')
         await release.kubectl(`scale ${servers} --replicas=1`)
         await until('the pods are gone', sizes, text => /^[1 ]+$/.test(text))
         release.values = { ...values, 'server.replicas': 1 }

@@ -13,9 +13,12 @@ export async function countDuring(release: Release, key: string, scenario: () =>
   const met = { wrong: [] as unknown[], closed: 0 }
   redis.on('close', () => met.closed++)
   let isOver = false
+  let longestMs = 0
   const count = async () => {
     for (let n = 1; !isOver && met.wrong.length === 0; n++) {
+      const sent = performance.now()
       const reply = await redis.incr(key).catch(String)
+      longestMs = Math.max(longestMs, performance.now() - sent)
       if (reply !== n) met.wrong.push(`${reply} instead of ${n}`)
       await sleep(10)
     }
@@ -29,6 +32,7 @@ export async function countDuring(release: Release, key: string, scenario: () =>
     }
   }
   await Promise.all([count(), run()])
+  console.log(`${await redis.get(key)} increments; the longest took ${Math.round(longestMs)} ms`)
   return met
 }
 

@@ -58,7 +58,7 @@ export class Release {
    * them. Returns what helm prints.
    */
   async install(...flags: string[]): Promise<string> {
-    const notes = await this.apply('install', ...flags)
+    const notes = await this.apply('upgrade', '--install', ...flags)
     await this.readBinding()
     return notes
   }

@@ -2,44 +2,19 @@
  * Releases with an existing Secret, TLS, a user ID as OpenShift gives them out, and encrypted backups in S3.
  * Each after the first starts from the backup of the one before.
  */
-import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { connect, createServer } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import { parseInfo } from '../../shared/health/fields.ts'
 import { Certificates } from '../support/certificates.ts'
-import { SeaweedFs } from '../support/seaweedfs.ts'
 import { Applications } from './applications.ts'
-import { OWN_ADDRESS, until } from './kubernetes.ts'
+import { endpointsOf, until } from './kubernetes.ts'
 import { type Release, useRelease } from './release.ts'
+import { useStore } from './store.ts'
 
 const USER_ID = 1_000_660_000
-const STORE_PORT = 8333
 const password = 'a "password" of the test'
-const scratch = mkdtempSync(join(tmpdir(), 'holdfast-kube-'))
-const weed = new SeaweedFs(join(scratch, 'weed'))
+const endpoint = useStore()
 const certificates = new Certificates()
-/** The store listens on loopback, which the pods do not reach. */
-const gateway = createServer(pod => {
-  const store = connect(Number(new URL(weed.endpoint).port), '127.0.0.1')
-  pod.on('error', () => store.destroy())
-  store.on('error', () => pod.destroy())
-  pod.pipe(store).pipe(pod)
-})
-
-beforeAll(async () => {
-  await weed.start('shop', 'id', 'secret')
-  await once(gateway.listen(STORE_PORT, OWN_ADDRESS), 'listening')
-})
-
-afterAll(async () => {
-  gateway.close()
-  await weed[Symbol.asyncDispose]()
-  certificates.remove()
-  rmSync(scratch, { recursive: true })
-})
+afterAll(() => certificates.remove())
 
 async function createSecrets(release: Release): Promise<void> {
   await release.createSecret('ours', { pass: password, token: 'token' })
@@ -53,6 +28,18 @@ async function createSecrets(release: Release): Promise<void> {
   certificates.make('pods', 'ca', { more: ['-addext', `subjectAltName=${names.map(name => `DNS:${name}`)}`] })
   const [crt, key, ca] = ['pods.crt', 'pods.key', 'ca.crt'].map(file => certificates.read(file))
   await release.createSecret('certificate', { 'tls.crt': crt!, 'tls.key': key!, 'ca.crt': ca! })
+}
+
+/** It leaves a release that waits, and that `install` corrects. */
+async function failToRestore(release: Release): Promise<void> {
+  const { values } = release
+  release.values = { ...values, 'backup.restore.from': 's3://shop/nothing' }
+  await release.apply('install')
+  console.log(await release.untilEvent(/RestoreFailed: The release serves nobody/))
+  for (const service of ['primary', 'proxy', 'sentinel'])
+    expect(await endpointsOf(release.namespace, `holdfast-${service}`)).toEqual([])
+  expect(await release.kubectl('get secrets -o name')).not.toContain('binding')
+  release.values = values
 }
 
 let earlier: Applications | undefined
@@ -71,7 +58,7 @@ describe.each([
     'tls.enabled': true,
     podSecurityContext: { runAsUser: USER_ID, runAsGroup: 0, fsGroup: USER_ID },
     backup: { to: `s3://shop/${number}`, credentialsSecret: 'store', keySecret: 'store' },
-    'backup.s3.endpoint': `http://${OWN_ADDRESS}:${STORE_PORT}`,
+    'backup.s3.endpoint': endpoint,
     'backup.restore.from': number === 0 ? '' : `s3://shop/${number - 1}`,
     ...values,
   })
@@ -79,6 +66,7 @@ describe.each([
 
   test('it is installed, and has the keys and users of the release before', async () => {
     await createSecrets(release)
+    if (number === 2) await failToRestore(release)
     await applications.install()
     if (number > 0) expect(await earlier!.lostIn(release)).toEqual([])
     const [primary] = await release.settled()

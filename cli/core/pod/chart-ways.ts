@@ -15,11 +15,13 @@ export function kubectl({ namespace }: Release, words: string): string {
   return `kubectl -n ${namespace} ${words}`
 }
 
-export function helmSet(release: Release, value: string): string {
+/** Without a value, it puts the release's objects back as they were. */
+export function helmSet(release: Release, value?: string): string {
   const { name, namespace } = release
+  const set = value === undefined ? '' : ` --set ${value}`
   if (!release.isRendered)
-    return `helm -n ${namespace} upgrade ${name} <chart> --reset-then-reuse-values --set ${value}`
-  const render = `helm -n ${namespace} template ${name} <chart> -f <your values> --set ${value}`
+    return `helm -n ${namespace} upgrade ${name} <chart> --reset-then-reuse-values${set}`
+  const render = `helm -n ${namespace} template ${name} <chart> -f <your values>${set}`
   return `${render} | ${kubectl(release, 'apply -f -')}`
 }
 

@@ -35,8 +35,11 @@ const proxyDown: Remedy = ({ release }) => {
   return `"${kubectl(release, `describe pods ${proxies}`)}" and their logs tell why.`
 }
 
-const moreDisk: Remedy = ({ release, pod }) =>
-  `If its storage class allows it, raise the size in "${kubectl(release, `edit pvc data-${pod}`)}".`
+const moreDisk: Remedy = ({ release, pod }) => {
+  const part = pod.includes('-sentinel-') ? 'sentinel' : 'server'
+  const value = `${part}.persistence.${release.isRendered ? 'growTo' : 'size'}=<more>`
+  return `If its storage class allows larger volumes, run "${helmSet(release, value)}".`
+}
 
 const renew: Remedy = ({ release }) =>
   `Renew it in the Secret ${release.fullname}-tls, or in that of tls.existingSecret.`
@@ -73,13 +76,17 @@ const REMEDIES: Partial<Record<Code, Remedy>> = {
     `Kubernetes replaces the pods in turn; "${listPods(release)}" shows how far.`,
 }
 
-/** @param names the host names of the nodes of a cluster, by their addresses */
+/**
+ * @param names the host names of the nodes of a cluster, by their addresses
+ * @param hasDrift the release's objects are at fault, and so no volume is
+ */
 export function withPodRemedies(
   release: Release,
   problems: readonly Problem[],
   names: ReadonlyMap<string, string>,
+  hasDrift = false,
 ): Problem[] {
-  const isSpare = problems.every(({ severity }) => severity !== 'critical')
+  const isSpare = !hasDrift && problems.every(({ severity }) => severity !== 'critical')
   return problems.map(problem => {
     const { address, code, remedy: usual = '' } = problem
     const host = address ? names.get(address) || hostOf(address) : ''

@@ -23,7 +23,7 @@ export class Destinations implements Disposable {
   /** Whether sentinels have named the primary, and so would name its successor. */
   isFollowed = false
 
-  async open(target: Target, { isWhole }: Origin, flags: RestoreFlags): Promise<void> {
+  async open(target: Target, { isWhole }: Pick<Origin, 'isWhole'>, flags: RestoreFlags): Promise<void> {
     const { address, through } = await locateEntry(target)
     expectOwnPrimary(through?.row['site-role'], 'Loading data')
     const single = await attempt(Destination.open(address, target))

@@ -16,6 +16,7 @@ import { type Deployment, serversOf } from '../../core/deployment/model.ts'
 import { withProxiesTried } from '../../core/deployment/proxies.ts'
 import { proxiesAt } from '../../core/deployment/shard-proxies.ts'
 import { releaseInAim } from '../../core/output/hints.ts'
+import { releaseProblems } from '../../core/pod/findings.ts'
 import { withPodRemedies } from '../../core/pod/remedies.ts'
 import { backupProblems } from '../cluster/equipment.ts'
 import { libraryProblems } from '../cluster/libraries.ts'
@@ -41,8 +42,9 @@ export async function judge(
   if (release === null) return found
   const nodes = deployment.isCluster ? deployment.nodes : []
   const names = new Map(nodes.map(({ where, line }) => [where, line.hostname]))
-  const [problems, notes] = [found.problems, found.notes].map(each => withPodRemedies(release, each, names))
-  return { ...found, problems: problems!, notes: notes! }
+  const drift = await releaseProblems()
+  const inPod = (all: readonly Problem[]): Problem[] => withPodRemedies(release, all, names, drift.length > 0)
+  return { ...found, problems: [...drift, ...inPod(found.problems)], notes: inPod(found.notes) }
 }
 
 async function judgeAnywhere(

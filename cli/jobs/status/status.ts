@@ -19,7 +19,7 @@ import { Mistake } from '../../core/errors/mistake.ts'
 import type { TargetFlags } from '../../core/flags/flags.ts'
 import { shell, sleep, wallMs } from '../../core/io/ports.ts'
 import { describeBackup } from '../../core/output/backup-lines.ts'
-import { spelled, spelledProblem } from '../../core/output/hints.ts'
+import { releaseInAim, spelled, spelledProblem } from '../../core/output/hints.ts'
 import { count, print, printJson, table } from '../../core/output/output.ts'
 import {
   describeCacheMode,
@@ -30,6 +30,7 @@ import {
   replication,
   serverCells,
 } from '../../core/output/status-lines.ts'
+import { releaseProblems } from '../../core/pod/findings.ts'
 import { type ClusterReport, clusterReport, describeCluster } from '../cluster/report.ts'
 import { type Judgement, judge } from './judge.ts'
 import { openingsOf } from './openings.ts'
@@ -114,7 +115,11 @@ async function watch(flags: StatusFlags, look: () => Promise<Status>): Promise<n
 async function statusOf(connections: Connections, limits: LagLimits, find: Find): Promise<Status> {
   const found = await attempt(find(connections))
   const time = new Date(wallMs()).toISOString()
-  if (found instanceof Mistake) return { ok: false, time, error: found.message, deployments: [] }
+  if (found instanceof Mistake) {
+    const causes = releaseInAim() === null ? [] : await releaseProblems()
+    const error = [found, ...causes].map(({ message }) => message).join(' ')
+    return { ok: false, time, error, deployments: [] }
+  }
   const { proxy, lacksPassword } = connections.target.appliance ?? {}
   const openings = [...new Set([found].flat().flatMap(openingsOf))]
   const own = {

@@ -1,16 +1,24 @@
-/** The keys of the binding Secret that follow from the state. The chart renders the others. */
+/** The keys of the binding Secret. */
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { Peer } from '../../../shared/io/net/conversation.ts'
 import type { State } from '../state/state.ts'
 import type { Wish } from './wish.ts'
 
-/** Null for a key that it must not have. */
-export function bindingOf(wish: Wish, state: State): Record<string, string | null> {
+/**
+ * Null for a key that it must not have.
+ * @param given the keys that follow from the values alone
+ */
+export function bindingOf(
+  wish: Wish,
+  state: State,
+  given?: Readonly<Record<string, string>>,
+): Record<string, string | null> {
   const { password, hasTls, certificate, usesProxy } = state
   const login = password === '' ? '' : `default:${escaped(password)}@`
   const uriOf = ({ host, port }: Peer): string => `${hasTls ? 'rediss' : 'redis'}://${login}${host}:${port}`
   const entry = (usesProxy && state.proxyService) || wish.direct
   return {
+    ...(given && { replicaHost: null, replicaPort: null, ...given }),
     host: entry.host,
     port: String(entry.port),
     uri: uriOf(entry),

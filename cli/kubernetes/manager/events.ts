@@ -2,12 +2,12 @@
 import { hash } from 'node:crypto'
 import { upperCase } from '../../../shared/bytes/ascii.ts'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
-import { Journal } from '../../../shared/journal/journal.ts'
-import type { Connections } from '../../core/deployment/connections.ts'
-import { addCopies, type Copy } from '../../core/deployment/journal-copies.ts'
-import type { Deployment } from '../../core/deployment/model.ts'
+import { fingerprint } from '../../../shared/journal/fingerprint.ts'
 import { spelled } from '../../core/output/hints.ts'
+import type { Finding } from '../../core/pod/findings.ts'
 import type { Api } from '../api.ts'
+import { isPlanned, mayBePlanned, REPLACEMENT_MS } from './planned.ts'
+import type { Life } from './workloads.ts'
 
 /** Kubernetes forgets an event after an hour, so a warning that still holds is repeated. */
 const REPEAT_MS = 1_800_000
@@ -23,6 +23,8 @@ export class Events {
   private uid: string | undefined
   private warned = new Map<string, number>()
   private mirrored = new Set<string>()
+  private held = new Set<string>()
+  private readonly startedAt = Date.now()
 
   /** @param name of the manager's Deployment, to which the events belong */
   constructor(api: Pick<Api, 'ask'>, namespace: string, name: string, log: (text: string) => void) {
@@ -37,22 +39,41 @@ export class Events {
     await this.post('Normal', 'Changing', message)
   }
 
-  /** @param messages all that hold now */
-  async warn(messages: readonly string[]): Promise<void> {
-    const due = messages.filter(message => Date.now() - (this.warned.get(message) ?? 0) > REPEAT_MS)
+  /** @param findings all that hold now */
+  async warn(findings: readonly Finding[]): Promise<void> {
+    const due = findings.filter(({ text }) => Date.now() - (this.warned.get(text) ?? 0) > REPEAT_MS)
     this.warned = new Map(
-      messages.map(each => [each, due.includes(each) ? Date.now() : this.warned.get(each)!]),
+      findings.map(each => [each.text, due.includes(each) ? Date.now() : this.warned.get(each.text)!]),
     )
-    for (const message of due) await this.post('Warning', 'ChangeBlocked', message)
+    for (const { reason, text } of due) await this.post('Warning', reason, text)
   }
 
-  async mirrorJournal(connections: Connections, deployment: Deployment): Promise<void> {
-    const [journal, copies] = [new Journal(), new Map<string, Copy>()]
-    addCopies(connections, deployment, copies)
-    await Promise.all(copies.values().map(copy => copy.readInto(journal)))
-    const posted = new Set<string>()
-    for (const entry of journal.entries.filter(isNews))
-      if (this.mirrored.has(entry.id) || (await this.mirror(entry))) posted.add(entry.id)
+  /**
+   * Posts the news among the entries. An alarm that a planned restart or a finding accounts for is held back,
+   * and posted only if it outlasts them.
+   */
+  async mirrorJournal(
+    entries: readonly JournalEntry[],
+    lives: readonly Life[],
+    hasCause: boolean,
+  ): Promise<void> {
+    const ids = new Set(entries.map(({ id }) => id))
+    const [posted, held, unsaid] = [new Set<string>(), new Set<string>(), new Set<string>()]
+    for (const entry of entries.filter(each => mayBePlanned(each) && !this.mirrored.has(each.id))) {
+      const [at, end] = [Date.parse(entry.at), fingerprint(entry.id)]
+      // The pods of that time may have been replaced again, with the manager.
+      const isExcused = this.held.has(entry.id) || hasCause || isPlanned(entry, lives) || at < this.startedAt
+      if (!isExcused) continue
+      held.add(entry.id)
+      if (ids.has(end) || hasCause || Date.now() - at < REPLACEMENT_MS) unsaid.add(entry.id).add(end)
+    }
+    this.held = held
+    for (const entry of entries.filter(each => !unsaid.has(each.id)))
+      if (
+        this.mirrored.has(entry.id) ||
+        ((isNews(entry) || held.has(entry.id)) && (await this.mirror(entry)))
+      )
+        posted.add(entry.id)
     this.mirrored = posted
   }
 

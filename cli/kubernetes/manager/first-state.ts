@@ -75,6 +75,7 @@ export function firstState(wish: Wish, wanted: Wanted, found: Found | null): Sta
     format: FORMAT,
     writtenAt: 0,
     stage: found === null ? 'new' : 'idle',
+    awaitsRestore: wish.restore ? true : undefined,
     fixed: wish.fixed,
     modes,
     revisions: {},

@@ -12,6 +12,7 @@ import type { ReleasePod, Workloads } from './workloads.ts'
 /** More than helm keeps by default. */
 const REVISIONS_MAX = 20
 const PLACES_MAX = 32
+const TLS = 'tls.enabled'
 
 export interface Next {
   readonly state: State
@@ -39,7 +40,18 @@ export function refusalsOf(state: State, wish: Wish): string[] {
     modes.proxy &&
       !wish.proxy &&
       'These values leave out the proxies, to which the URL leads. Set proxy.enabled.',
+    ...forgottenIn(state, wish).map(
+      name =>
+        `These values leave out ${name}, which the release had. ${name === TLS ? 'TLS stays on. ' : ''}` +
+        'Set it again, or switch it off with false or "".',
+    ),
   ].flatMap(text => text || [])
+}
+
+/** Helm refuses such values, so one of its revisions that has them is the goal of a rollback. */
+function forgottenIn({ guarded, hasTls }: State, { revision, leftOut = [] }: Wish): string[] {
+  const had = guarded ?? (hasTls ? [TLS] : [])
+  return revision === 0 ? had.filter(name => leftOut.includes(name)) : []
 }
 
 function modesOf({ modes, revisions, sharing }: State, { given, revision }: Wish): Modes {
@@ -51,7 +63,7 @@ export function nextState(
   before: State,
   wish: Wish,
   wanted: Wanted,
-  workloads: Workloads,
+  workloads: Pick<Workloads, 'pods' | 'rollout'>,
   isStalled = false,
 ): Next {
   const { pods, rollout } = workloads
@@ -66,8 +78,12 @@ export function nextState(
     -REVISIONS_MAX,
   )
   const proxies = pods.filter(({ component }) => component === 'proxy')
+  const forgotten = forgottenIn(before, wish)
+  const guarded = [...(wish.inUse ?? []), ...forgotten]
+  const wantsTls = wish.tls.isOn || (before.hasTls && forgotten.includes(TLS))
   const state = {
     ...before,
+    guarded: guarded.length > 0 ? guarded : undefined,
     fixed: wish.fixed,
     modes,
     revisions: wish.revision === 0 ? {} : Object.fromEntries(revisions),
@@ -104,16 +120,16 @@ export function nextState(
   const lack = rollout ?? byUser ?? (outdated.size > 0 ? 'Pods are being replaced one by one.' : null)
   if (lack === null) {
     if (!state.lacksMemory) state.maxmemory = maxmemory
-    if (!state.hasTls && !wish.tls.isOn) state.certificate = null
+    if (!state.hasTls && !wantsTls) state.certificate = null
   }
   const maySwitch = lack === null || isStalled
-  if (state.hasTls !== wish.tls.isOn && maySwitch && (state.hasTls || state.certificate)) {
-    state.hasTls = wish.tls.isOn
+  if (state.hasTls !== wantsTls && maySwitch && (state.hasTls || state.certificate)) {
+    state.hasTls = wantsTls
     const text = `TLS is switched ${state.hasTls ? 'on' : 'off'}, and clients must connect that way now.`
     // The links of a cluster's bus outlast the switch.
     step(text, ...(wish.memory.isCluster ? ['server'] : []))
   }
-  const isLeft = outdated.size > 0 || state.hasTls !== wish.tls.isOn
+  const isLeft = outdated.size > 0 || state.hasTls !== wantsTls
   const lackOfProxy = state.usesProxy === modes.proxy ? null : 'No proxy is ready yet.'
   const waits = isLeft ? (lack ?? 'Pods are being changed.') : lackOfProxy
   return { state: { ...state, outdated: [...outdated] }, steps, waits }

@@ -2,17 +2,14 @@
  * The manager's part that takes a release to what its values and Secrets ask for. It keeps what it has
  * reached in the state, and nothing else of weight, so it may be killed at any moment.
  */
-import { Connections } from '../../core/deployment/connections.ts'
-import { serversOf } from '../../core/deployment/model.ts'
-import { survey } from '../../core/deployment/survey.ts'
 import { sleep } from '../../core/io/ports.ts'
-import { releaseTarget } from '../access.ts'
-import { Api } from '../api.ts'
+import type { Finding } from '../../core/pod/findings.ts'
+import { Api, nullIfMissing } from '../api.ts'
 import { Roster } from '../members/roster.ts'
 import { required } from '../pod.ts'
-import { type Secret, Secrets } from '../secrets.ts'
+import type { Secret } from '../secrets.ts'
 import { putInForce } from '../state/in-force.ts'
-import { needsOf, steadied } from '../state/memory.ts'
+import { steadied } from '../state/memory.ts'
 import {
   changeOfFixed,
   FORMAT,
@@ -22,18 +19,18 @@ import {
   type State,
   VOLUME_KEY,
 } from '../state/state.ts'
-import { bindingOf } from './binding.ts'
-import { Events } from './events.ts'
 import { firstState, pastOf } from './first-state.ts'
+import type { Sight } from './inspector.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
+import type { Observer } from './observer.ts'
+import { OwnSecrets } from './own-secrets.ts'
 import { Replacements, sizeFor } from './replacements.ts'
 import { Rotation } from './rotation.ts'
 import { lackOfNames, Sources, type Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
-import { readWorkloads, type Workloads } from './workloads.ts'
+import { lateText, readWorkloads, type Workloads } from './workloads.ts'
 
 const PAUSE_MS = { working: 0, waiting: 1000, resting: 3000 }
-const SURVEY_EVERY_MS = 10_000
 const SHRINK_MS = 2000
 /** A step that fails for this long is worth a warning. Most wait only for a pod. */
 const BLOCKED_MS = 60_000
@@ -47,64 +44,62 @@ export class Reconciler {
   hasState = false
   /** The sizes in the values while the servers are scaled above them; else none. */
   wantedSizes: Wish['servers'] = {}
+  /** The changes that it cannot carry out. */
+  findings: readonly Finding[] = []
+  sight: Sight | null = null
+  /** Why the last round could not read the release, if that will not pass by itself. */
+  refusal: string | null = null
   private readonly env: NodeJS.ProcessEnv
   private readonly log: (text: string) => void
   private readonly namespace: string
   private readonly api: Api
-  private readonly secrets: Secrets
+  private readonly secrets: OwnSecrets
   private readonly sources: Sources
-  private readonly events: Events
+  private readonly observer: Observer
+  private readonly tell: (text: string) => Promise<void>
   private readonly rotation: Rotation
   private readonly replacements: Replacements
   private seen = { picture: '', since: 0 }
-  /** The size of the largest sync set; null until a survey has told. */
-  private voters: number | null = null
   /** When the first server said what its volume has. */
   private heardAt: number | null = null
-  private needs: State['needs'] | null = null
   private failingSince: number | null = null
   private warnings: readonly string[] = []
   /** A warning that leaves the manager ready. */
   private notice: string | null = null
 
-  constructor(env: NodeJS.ProcessEnv, log: (text: string) => void) {
+  constructor(
+    env: NodeJS.ProcessEnv,
+    log: (text: string) => void,
+    observer: Observer,
+    tell: (text: string) => Promise<void>,
+  ) {
     const name = required(env, 'HOLDFAST_FULLNAME')
     this.env = env
     this.log = log
     this.namespace = required(env, 'POD_NAMESPACE')
     this.api = new Api(env)
-    this.secrets = new Secrets(this.api, this.namespace)
+    this.secrets = new OwnSecrets(env, this.api, tell)
     this.sources = new Sources(this.secrets, name, this.namespace)
-    this.events = new Events(this.api, this.namespace, `${name}-manager`, log)
+    this.observer = observer
+    this.tell = tell
     this.rotation = new Rotation(env)
-    this.replacements = new Replacements(env, this.api, text => this.events.tell(text))
+    this.replacements = new Replacements(env, this.api, tell)
   }
 
   /** Returns the pause before the next one. */
   async round(): Promise<number> {
     const before = this.pending
-    const pauseMs = await this.act().catch((error: Error) => this.wait(error.message))
+    let refusal: string | null = null
+    const pauseMs = await this.act().catch(({ message }: Error) => {
+      if (/\b40[13] |^There is no ConfigMap/.test(message)) refusal = message
+      return this.wait(message)
+    })
+    this.refusal = refusal
     if (this.pending !== before)
       this.log(this.pending ? `Waiting: ${this.pending}` : 'The values are in force.')
-    await this.events.warn([...this.warnings, this.notice ?? []].flat())
+    const texts = [...this.warnings, this.notice ?? []].flat()
+    this.findings = texts.map(text => ({ reason: 'ChangeBlocked', severity: 'warning', text }))
     return pauseMs
-  }
-
-  /** Apart from the rounds, because a dead node delays a survey, and must not delay a new password. */
-  async observe(): Promise<number> {
-    if (!this.hasState) return PAUSE_MS.waiting
-    const look = async (connections: Connections): Promise<void> => {
-      const deployment = await survey(connections)
-      const infos = serversOf(deployment).flatMap(({ info }) => (info?.memory.used ? [info] : []))
-      const used = infos.map(info => info.memory.counted)
-      if (infos.length > 0) {
-        this.needs = needsOf(Math.max(...used), infos[0]!.memory.policy !== 'noeviction')
-        this.voters = Math.max(...infos.map(info => info.quorum?.size ?? 0))
-      }
-      await this.events.mirrorJournal(connections, deployment)
-    }
-    await Connections.with(releaseTarget(this.env), look).catch(() => {})
-    return SURVEY_EVERY_MS
   }
 
   private wait(why: string | null): number {
@@ -114,11 +109,13 @@ export class Reconciler {
 
   private async act(): Promise<number> {
     const { data, mark } = await new Roster(this.env).read()
-    const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
-    if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
     if (!data?.wish) return this.wait(`The ConfigMap ${this.env.HOLDFAST_ROSTER} has no wish.`)
     const wish: Wish = JSON.parse(data.wish)
+    this.secrets.follows(wish)
     const workloads = await readWorkloads(this.api, this.namespace, wish)
+    this.sight = { wish, workloads, state: this.sight?.state ?? null }
+    const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
+    if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
     if (!secret.data[STATE_KEY]) return this.begin(wish, secret, workloads)
     const state = this.stateIn(secret)
     this.heardAt = null
@@ -126,31 +123,38 @@ export class Reconciler {
     this.hasState = true
     this.wantedSizes = state.isScaledUp ? wish.servers : {}
     const wanted = await this.sources.read(wish, state)
-    await this.fillBinding(wish, state)
+    this.sight = { wish, workloads, state }
+    const isBound = await this.secrets.bind(wish, state, isComplete(state, workloads))
     this.notice = wanted.certificate ? lackOfNames(wish.tls, wanted.certificate) : null
     const isServing = state.stage === 'serving'
     this.warnings = [...(isServing ? refusalsOf(state, wish) : []), ...wanted.problems]
-    if (isServing && changeOfFixed(state, wish.fixed) !== null) {
-      await this.write(secret, state, { ...state, blocked: this.warnings })
-      return this.wait(this.warnings[0]!)
-    }
+    if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
     const isStalled = this.isStalled(workloads)
     // A standby is founded before it is paired, and serves nobody until then.
     const isFounded = mark === 'set' && !wish.bringsData
-    const hasServed = isFounded || workloads.pods.some(pod => pod.component === 'server' && pod.isReady)
+    const hasServed = state.awaitsRestore
+      ? await this.isRestored(wish)
+      : isFounded || hasReady(workloads, 'server')
+    if (!isServing) await this.replacements.keepSizes(state, wish, workloads, 0)
     const next = isServing
       ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
-    const told = { blocked: this.warnings, isRendered: wish.revision === 0 }
-    if (await this.write(secret, state, { ...next.state, ...told })) {
-      for (const step of next.steps) await this.events.tell(step)
+    if (await this.write(secret, state, { ...next.state, isRendered: wish.revision === 0 })) {
+      for (const step of next.steps) await this.tell(step)
       return PAUSE_MS.working
     }
+    await this.replacements.retryProxies(workloads)
     if (isServing) await this.replacements.evictOne(state, wish, workloads, isStalled)
     const shrinking = state.isScaledUp ? 'The sync set has yet to shrink.' : null
     // With `OnDelete` no rollout is under way.
     const rollout = wish.evicted.includes('server') ? workloads.rollout : null
-    return this.wait(this.warnings[0] ?? shrinking ?? next.waits ?? rollout)
+    const proxies = workloads.sets.find(set => set.kind === 'deployment' && state.modes.proxy && !set.isDone)
+    const last = proxies
+      ? lateText(proxies.name)
+      : isBound
+        ? null
+        : `The Secret ${wish.binding} is yet to be made.`
+    return this.wait(this.warnings[0] ?? shrinking ?? next.waits ?? rollout ?? last)
   }
 
   /** One that cannot be read stops the manager, and stays as it is. */
@@ -170,12 +174,14 @@ export class Reconciler {
     workloads: Workloads,
     isStalled: boolean,
   ): Promise<Next> {
-    const mayLackMajority = Object.values(wish.servers).some(size => sizeFor(size, this.voters ?? 0) > size)
+    const { observer, replacements } = this
+    const mayLackMajority = Object.values(wish.servers).some(
+      size => sizeFor(size, observer.voters ?? 0) > size,
+    )
     // Most often the sync set has shrunk while the pods were ending.
-    if (mayLackMajority && !before.isScaledUp) await sleep(SHRINK_MS).then(() => this.observe())
-    const { voters, needs, replacements } = this
-    const isScaledUp =
-      voters === null ? before.isScaledUp : await replacements.keepMajority(before, wish, workloads, voters)
+    if (mayLackMajority && !before.isScaledUp) await sleep(SHRINK_MS).then(() => observer.look())
+    const { voters, needs } = observer
+    const isScaledUp = await replacements.keepSizes(before, wish, workloads, voters)
     // Pods whose probes use HTTPS need it until they have a certificate, or have been replaced.
     const isLacking = wish.tls.isOn && !wanted.certificate && !before.certificate
     const kept = workloads.rollout === null && !isLacking ? undefined : before.standIn
@@ -212,9 +218,7 @@ export class Reconciler {
     await this.write(secret, null, state)
     const { quorumWrites, sharedConfig, proxy } = state.modes
     const modes = `quorumWrites=${quorumWrites}, sharedConfig=${sharedConfig} and proxy.enabled=${proxy}`
-    await this.events.tell(
-      `The release ${past.found === null ? 'is new, and gets' : 'goes on with'} ${modes}.`,
-    )
+    await this.tell(`The release ${past.found === null ? 'is new, and gets' : 'goes on with'} ${modes}.`)
     return PAUSE_MS.working
   }
 
@@ -230,9 +234,10 @@ export class Reconciler {
     return true
   }
 
-  private async fillBinding(wish: Wish, state: State): Promise<void> {
-    const secret = wish.binding === '' ? null : await this.secrets.read(wish.binding)
-    if (secret !== null) await this.secrets.patch(secret, bindingOf(wish, state))
+  private async isRestored({ restore }: Wish): Promise<boolean> {
+    const path = `/apis/batch/v1/namespaces/${this.namespace}/jobs/${restore}`
+    const job = restore ? await this.api.ask('GET', path).then(JSON.parse, nullIfMissing) : null
+    return job?.status.succeeded > 0
   }
 
   /** Whether no pod has changed for a long time during a rollout. */
@@ -246,6 +251,17 @@ export class Reconciler {
 /** Until a server has served, the state follows the values at once, and the pods start again by it. */
 function beforeServing(state: State, wish: Wish, wanted: Wanted, hasServed: boolean): Next {
   const found = state.stage === 'new' ? null : state
-  const next = hasServed ? { ...state, stage: 'serving' as const } : firstState(wish, wanted, found)
-  return { state: next ?? state, steps: [], waits: 'No server is ready yet.' }
+  const serving = { ...state, stage: 'serving' as const, awaitsRestore: undefined }
+  const steps = hasServed && state.awaitsRestore ? ['The restore has ended, and the release serves now.'] : []
+  const waits = state.awaitsRestore ? 'The restore has not ended.' : 'No server is ready yet.'
+  return { state: hasServed ? serving : (firstState(wish, wanted, found) ?? state), steps, waits }
+}
+
+function hasReady({ pods }: Workloads, component: string): boolean {
+  return pods.some(pod => pod.component === component && pod.isReady)
+}
+
+/** Whether the URL leads to a release that has its data. */
+function isComplete({ stage, usesProxy }: State, workloads: Workloads): boolean {
+  return stage === 'serving' && hasReady(workloads, 'server') && (!usesProxy || hasReady(workloads, 'proxy'))
 }

@@ -1,11 +1,18 @@
-/** What the manager does to pods: it evicts outdated and stacked ones, and keeps a majority of servers. */
+/** What the manager does to pods: it evicts outdated and stacked ones, and keeps their number. */
+import { sleep } from '../../core/io/ports.ts'
 import type { Api } from '../api.ts'
 import { infoOf } from '../contact.ts'
 import { readCredentials, required, requiredNumber } from '../pod.ts'
 import type { State } from '../state/state.ts'
+import { Lasting } from './lasting.ts'
 import { Placement } from './placement.ts'
 import type { Wish } from './wish.ts'
-import type { ReleasePod, Workloads } from './workloads.ts'
+import type { ReleasePod, Workload, Workloads } from './workloads.ts'
+
+/** The wish changes before the workloads do. */
+const WRONG_SIZE_MS = 2500
+/** Kubernetes has seen a change of a size by then. */
+const NOTICED_MS = 1000
 
 /**
  * How many servers a shard must keep until its sync set has shrunk. Helm refuses fewer, but a rendering that
@@ -22,6 +29,9 @@ export class Replacements {
   private readonly namespace: string
   private readonly tell: (text: string) => Promise<void>
   private readonly placement = new Placement()
+  private readonly wrong = new Lasting()
+  /** How many pods of proxies the last round has seen. A manager that starts may have missed one's end. */
+  private proxies = Number.POSITIVE_INFINITY
 
   constructor(env: NodeJS.ProcessEnv, api: Api, tell: (text: string) => Promise<void>) {
     this.env = env
@@ -30,23 +40,49 @@ export class Replacements {
     this.tell = tell
   }
 
-  /** Returns whether the servers are more than the values say. It leaves `kubectl scale` alone otherwise. */
-  async keepMajority(state: State, wish: Wish, { sizes }: Workloads, voters: number): Promise<boolean> {
-    const sets = Object.entries(wish.servers).map(([name, wanted]) => ({
-      name,
-      wanted,
-      size: sizeFor(wanted, voters),
-    }))
-    const isScaledUp = sets.some(({ wanted, size }) => size > wanted)
-    if (!isScaledUp && !state.isScaledUp) return false
-    for (const { name, wanted, size } of sets.filter(set => sizes.get(set.name) !== set.size)) {
-      const path = `/apis/apps/v1/namespaces/${this.namespace}/statefulsets/${name}/scale`
-      await this.api.ask('PATCH', path, { spec: { replicas: size } })
+  /**
+   * Gives each workload the size of the values, whoever has scaled it. It leaves one that has no pods, which
+   * is how a person stops a release, and proxies that an autoscaler has scaled.
+   * @param voters null while unknown, and then no server is removed
+   * @returns whether the servers are more than the values say
+   */
+  async keepSizes(state: State, wish: Wish, { sets }: Workloads, voters: number | null): Promise<boolean> {
+    const needs = (wanted: number): number => sizeFor(wanted, voters ?? 0)
+    const isScaledUp =
+      voters === null ? state.isScaledUp : Object.values(wish.servers).some(n => needs(n) > n)
+    for (const { name, kind, size: present, isAutoscaled } of sets) {
+      const wanted = (wish.sizes ?? wish.servers)[name] ?? present
+      const isOfServers = name in wish.servers
+      const size = isOfServers ? Math.max(needs(wanted), voters === null ? present : 0) : wanted
+      const isLeft = present === 0 || (isAutoscaled && kind === 'deployment')
+      if (!this.wrong.has(name, size !== present && !isLeft, isScaledUp ? 0 : WRONG_SIZE_MS)) continue
+      await this.scale({ name, kind }, size)
+      const byValues = state.isScaledUp
+        ? ''
+        : `: it had ${present} pods, and only the chart's values change that`
       const why =
-        size > wanted ? `, because its sync set of ${voters} would lose its majority with ${wanted}` : ''
+        size > wanted
+          ? `, because its sync set of ${voters} would lose its majority with ${wanted}`
+          : byValues
       await this.tell(`${name} is scaled to ${size}${why}.`)
     }
     return isScaledUp
+  }
+
+  /**
+   * Under a full quota, a new proxy fits only when an old one has gone. Kubernetes has tried so often by then
+   * that it waits for minutes. Another size, for a moment, makes it try at once.
+   */
+  async retryProxies({ sets, lives }: Workloads): Promise<void> {
+    const before = this.proxies
+    this.proxies = lives.filter(({ component }) => component === 'proxy').length
+    const set = sets.find(
+      ({ kind, shortage, isAutoscaled }) => kind === 'deployment' && shortage && !isAutoscaled,
+    )
+    if (set === undefined || this.proxies >= before) return
+    await this.scale(set, set.size + 1)
+    await sleep(NOTICED_MS)
+    await this.scale(set, set.size)
   }
 
   /** One at a time, and only while all are ready. An outdated pod that is not ready is of no use anyway. */
@@ -72,6 +108,11 @@ export class Replacements {
     }
     const roles = await Promise.all(pods.map(isPrimary))
     return pods.findLast((_, at) => !roles[at]) ?? pods[0]!
+  }
+
+  private async scale({ name, kind }: Pick<Workload, 'name' | 'kind'>, replicas: number): Promise<void> {
+    const path = `/apis/apps/v1/namespaces/${this.namespace}/${kind}s/${name}/scale?fieldManager=holdfast`
+    await this.api.ask('PATCH', path, { spec: { replicas } })
   }
 
   private async evict(why: string, { name }: ReleasePod): Promise<void> {

@@ -45,6 +45,19 @@ export interface Wish {
   readonly direct: Peer
   /** Null if the chart has rendered no proxies. */
   readonly proxy: Peer | null
+  /** The same for all workloads but the manager. This and the next six are missing in a rollback to 0.7.0. */
+  readonly sizes?: Readonly<Record<string, number>>
+  /** The names of the objects that must exist, by the path of their kind, such as `api/v1/services`. */
+  readonly objects?: Readonly<Record<string, readonly string[]>>
+  /** The bytes that a claim is to have, by its name, if that is more than its StatefulSet gives it. */
+  readonly growing?: Readonly<Record<string, number>>
+  /** The Job that fills the release from a backup; '' for none. */
+  readonly restore?: string
+  /** The PrometheusRule whose labels make the operator read the monitor's Secrets again; '' for none. */
+  readonly reminder?: string
+  /** Of the values that protect something, such as `tls.enabled`: those that are on, and those not given. */
+  readonly inUse?: readonly string[]
+  readonly leftOut?: readonly string[]
   /** The components whose pods the manager replaces: not a lone server, nor servers with `OnDelete`. */
   readonly evicted: readonly string[]
   /** Those of them whose pods prefer nodes, and zones, of their own. */

@@ -1,4 +1,4 @@
-/** The pods and StatefulSets of a release, as the Kubernetes API has them. */
+/** The pods and workloads of a release, as the Kubernetes API has them. */
 import type { Api } from '../api.ts'
 import type { Wish } from './wish.ts'
 
@@ -17,14 +17,60 @@ export interface ReleasePod {
   readonly isManaged: boolean
 }
 
+/** What has become of a pod, also of one that is being deleted. Times are wall-clock ms. */
+export interface Life {
+  readonly name: string
+  readonly component: string
+  readonly ip: string | undefined
+  readonly createdAt: number
+  /** Null while it is not ready. */
+  readonly readyAt: number | null
+  /** The end of its grace period, if it is being deleted. */
+  readonly endsBy: number | null
+  readonly hasCrashed: boolean
+  /** Why Kubernetes cannot start it, or keep it running; '' if nothing says so. */
+  readonly obstacle: string
+}
+
+/** A StatefulSet, or the Deployment of the proxies. */
+export interface Workload {
+  readonly name: string
+  readonly kind: 'statefulset' | 'deployment'
+  /** The number of pods that it is to have. */
+  readonly size: number
+  readonly isAutoscaled: boolean
+  /** All its pods are ready and up to date. */
+  readonly isDone: boolean
+  /** Null unless Kubernetes has not created a pod; else the reason, or ''. */
+  readonly shortage: string | null
+}
+
 export interface Workloads {
-  /** Without those that are being deleted. */
+  /** The servers, sentinels and proxies, without those that are being deleted. */
   readonly pods: readonly ReleasePod[]
-  /** The number of pods that each StatefulSet is to have. */
-  readonly sizes: ReadonlyMap<string, number>
+  /** With the pods of a restore. */
+  readonly lives: readonly Life[]
+  readonly sets: readonly Workload[]
   /** Null if all servers and sentinels are ready and as the wish has them; else a sentence. */
   readonly rollout: string | null
 }
+
+interface Condition {
+  readonly type: string
+  readonly status: string
+  readonly reason?: string
+  readonly message?: string
+  readonly lastTransitionTime: string
+}
+
+interface ContainerState {
+  readonly waiting?: { reason?: string }
+  readonly terminated?: { exitCode: number; reason?: string; message?: string }
+}
+
+const PROXIES = 'the proxies'
+/** The other reasons for which a container waits are steps of its start. */
+const FAULTS = /Image|Error|BackOff/
 
 interface Metadata {
   readonly name: string
@@ -32,19 +78,28 @@ interface Metadata {
   readonly generation: number
   readonly labels: Record<string, string | undefined>
   readonly annotations?: Record<string, string>
+  readonly creationTimestamp: string
   readonly deletionTimestamp?: string
+  readonly managedFields?: { manager: string; subresource?: string }[]
 }
 
 interface PodObject {
   readonly metadata: Metadata
   readonly spec: { nodeName?: string; containers: { env?: { name: string }[] }[] }
-  readonly status: { phase: string; conditions?: { type: string; status: string }[] }
+  readonly status: {
+    phase: string
+    podIP?: string
+    conditions?: Condition[]
+    containerStatuses?: { restartCount: number; state: ContainerState; lastState: ContainerState }[]
+  }
 }
 
 interface SetObject {
   readonly metadata: Metadata
   readonly spec: { replicas: number; template: { metadata: Metadata } }
-  readonly status: Record<string, number | undefined>
+  readonly status: Partial<Record<'observedGeneration' | 'replicas' | 'updatedReplicas', number>> & {
+    conditions?: Condition[]
+  }
 }
 
 export async function readWorkloads(
@@ -52,28 +107,79 @@ export async function readWorkloads(
   namespace: string,
   wish: Wish,
 ): Promise<Workloads> {
-  const selector = `${wish.selector},app.kubernetes.io/component in (server,sentinel,proxy)`
+  const selector = `${wish.selector},app.kubernetes.io/component in (server,sentinel,proxy,restore)`
   const list = async <T>(group: string, kind: string): Promise<T[]> => {
     const path = `/${group}/namespaces/${namespace}/${kind}?labelSelector=${encodeURIComponent(selector)}`
     return JSON.parse(await api.ask('GET', path)).items
   }
   const sets = await list<SetObject>('apis/apps/v1', 'statefulsets')
-  const all = await list<PodObject>('api/v1', 'pods')
-  const pods = all.filter(pod => !pod.metadata.deletionTimestamp && pod.status.phase !== 'Failed').map(podOf)
-  const isDone = ({ metadata, spec, status }: SetObject): boolean =>
-    status.observedGeneration === metadata.generation &&
-    (status.updatedReplicas ?? 0) === spec.replicas &&
-    status.replicas === spec.replicas &&
-    pods.filter(({ group, isReady }) => group === metadata.name && isReady).length === spec.replicas
+  const proxies = wish.sizes ? await list<SetObject>('apis/apps/v1', 'deployments') : []
+  const all = (await list<PodObject>('api/v1', 'pods')).filter(pod => pod.status.phase !== 'Failed')
+  const pods = all
+    .filter(pod => !pod.metadata.deletionTimestamp)
+    .map(podOf)
+    .filter(({ component }) => component !== 'restore')
+  const statefulSets = sets.map(set => workloadOf('statefulset', set, pods))
   const hasWish = (name: string): boolean =>
     sets.find(set => set.metadata.name === name)?.spec.template.metadata.annotations?.['checksum/config'] ===
     wish.checksum
   const late =
-    Object.keys(wish.servers).find(name => !hasWish(name)) ?? sets.find(set => !isDone(set))?.metadata.name
+    Object.keys(wish.servers).find(name => !hasWish(name)) ?? statefulSets.find(set => !set.isDone)?.name
   return {
     pods,
-    sizes: new Map(sets.map(({ metadata, spec }) => [metadata.name, spec.replicas])),
-    rollout: late === undefined ? null : `The pods of ${late} are not all ready and up to date.`,
+    lives: all.map(lifeOf),
+    sets: [...statefulSets, ...proxies.map(set => workloadOf('deployment', set, pods))],
+    rollout: late === undefined ? null : lateText(late),
+  }
+}
+
+export function lateText(workload: string): string {
+  return `The pods of ${workload} are not all ready and up to date.`
+}
+
+function workloadOf(kind: Workload['kind'], set: SetObject, pods: readonly ReleasePod[]): Workload {
+  const { metadata, spec, status } = set
+  const { name, generation, managedFields = [] } = metadata
+  const { observedGeneration, replicas = 0, updatedReplicas = 0, conditions } = status
+  const ready = pods.filter(pod => pod.group === (kind === 'deployment' ? PROXIES : name) && pod.isReady)
+  const failure = conditions?.find(each => each.type === 'ReplicaFailure' && each.status === 'True')
+  return {
+    name,
+    kind,
+    size: spec.replicas,
+    isAutoscaled: managedFields.some(
+      ({ manager, subresource }) => manager === 'kube-controller-manager' && subresource === 'scale',
+    ),
+    isDone:
+      observedGeneration === generation &&
+      [replicas, updatedReplicas, ready.length].every(count => count === spec.replicas),
+    // Each attempt names another pod.
+    shortage: failure?.message?.replace(/^pods ".*?" is /, '') ?? (replicas < spec.replicas ? '' : null),
+  }
+}
+
+function lifeOf({
+  metadata,
+  status: { podIP: ip, conditions = [], containerStatuses = [] },
+}: PodObject): Life {
+  const ready = conditions.find(({ type, status }) => type === 'Ready' && status === 'True')
+  const unplaced = conditions.find(({ reason }) => reason === 'Unschedulable')
+  const component = metadata.labels['app.kubernetes.io/component']!
+  const faults = containerStatuses.map(({ state, lastState }) => {
+    const { exitCode, reason, message } = state.terminated ?? lastState.terminated ?? {}
+    if (component === 'restore' && exitCode) return message || reason
+    const waits = state.waiting?.reason?.replace('ErrImagePull', 'ImagePullBackOff') ?? ''
+    return FAULTS.test(waits) ? waits : ''
+  })
+  return {
+    name: metadata.name,
+    component,
+    ip,
+    createdAt: Date.parse(metadata.creationTimestamp),
+    readyAt: ready ? Date.parse(ready.lastTransitionTime) : null,
+    endsBy: metadata.deletionTimestamp ? Date.parse(metadata.deletionTimestamp) : null,
+    hasCrashed: containerStatuses.some(({ restartCount }) => restartCount > 0),
+    obstacle: (unplaced && 'no node takes it') ?? faults.find(Boolean) ?? '',
   }
 }
 
@@ -83,7 +189,7 @@ function podOf({ metadata: { name, uid, labels }, spec, status }: PodObject): Re
     name,
     uid,
     component,
-    group: component === 'proxy' ? 'the proxies' : name.replace(/-\d+$/, ''),
+    group: component === 'proxy' ? PROXIES : name.replace(/-\d+$/, ''),
     node: spec.nodeName ?? '',
     zone: labels['topology.kubernetes.io/zone'] ?? '',
     isReady: status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false,

@@ -7,6 +7,7 @@ import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import { readEdited } from '../../../shared/io/disk/config-files.ts'
+import { SERVING_CHANNEL, type ServingNews } from '../../../shared/io/process/serving-news.ts'
 import { TOKEN_CHANNEL, type TokenNews } from '../../../shared/io/process/token-news.ts'
 import { Api } from '../api.ts'
 import { ANSWER_MS, contact } from '../contact.ts'
@@ -32,6 +33,7 @@ const LOOK_EVERY_MS = 100
 const RESIZE_MS = 10_000
 /** After a switch of TLS, the proxies have this long to get the replies to their last requests. */
 const OLD_CONNECTIONS_MS = 2000
+const RESTORING = 'the release serves nobody until its restore has ended'
 
 type Log = (text: string) => void
 /** A `task` ends by itself. */
@@ -75,6 +77,9 @@ export class Agent {
       putFile(env.HOLDFAST_CONFIG, latin1Bytes(this.configOf(this.state!)))
     }
     if (given.HOLDFAST_MEMORY_LIMIT) followResizes(env)
+    subscribe(SERVING_CHANNEL, news => {
+      if (this.state!.awaitsRestore) (news as ServingNews).objection = RESTORING
+    })
     subscribe(TOKEN_CHANNEL, news => {
       ;(news as TokenNews).token = this.state!.controlToken
     })
@@ -95,6 +100,7 @@ export class Agent {
     const manager = `"kubectl logs --namespace ${namespace} deployment/${name}-manager"`
     if (state === null) return `the Secret ${given.HOLDFAST_STATE} has no state for it; see ${manager}`
     if (own.hasControlTls && !certificateOf(state)) return `there is no certificate yet; see ${manager}`
+    if (this.part === 'proxy' && state.awaitsRestore) return RESTORING
     const { fixed, memory } = own
     if (memory && maxmemoryInForce(memory, state) === null) return lackOfMemory(memory, state)
     return changeOfFixed(state, fixed)
@@ -186,5 +192,5 @@ function startOf(state: State): string {
 }
 
 function lastingOf(state: State): string {
-  return JSON.stringify({ ...state, writtenAt: 0, needs: null, blocked: null, outdated: null, places: null })
+  return JSON.stringify({ ...state, writtenAt: 0, needs: null, outdated: null, places: null })
 }

@@ -22,7 +22,7 @@ export interface Memory {
   readonly isCluster: boolean
 }
 
-/** For a pod that an autoscaler has given a lower limit than the values. A computed `maxmemory` follows it. */
+/** For a pod to which an autoscaler has given a lower limit. A computed `maxmemory` follows it. */
 export function withinLimit(memory: Memory, limit: number): Memory {
   if (!memory.isComputed || !(limit > RUNTIME && limit < memory.limit)) return memory
   return { ...memory, limit, maxmemory: Math.min(memory.maxmemory, Math.floor((limit - RUNTIME) * 0.75)) }

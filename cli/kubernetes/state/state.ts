@@ -106,8 +106,10 @@ const state = record({
   isScaledUp: flag,
   /** For the control ports while the Secret has no usable certificate, so that no pod has to wait for it. */
   standIn: optional(certificate),
-  /** Sentences on the changes that the manager cannot carry out. `holdfast status` repeats them. */
-  blocked: optional(strings),
+  /** The release is to be filled from a backup, and no pod is ready until that has ended. */
+  awaitsRestore: optional(flag),
+  /** The values that rendered manifests may not leave out, because the release has them. */
+  guarded: optional(strings),
   /** The UIDs of pods that must be replaced. */
   outdated: strings,
   /** The nodes and zones in which pods of the release have run, the latest last. */

@@ -229,3 +229,17 @@ tls-auth-clients {{ ternary "yes" "no" .root.Values.tls.clientCertificates }}
 {{- if .root.Capabilities.APIVersions.Has "monitoring.coreos.com/v1" -}}true{{- end -}}
 {{- else if eq (toString .value) "true" -}}true{{- end -}}
 {{- end -}}
+
+{{- define "holdfast.hasMonitor" -}}
+{{- if or .Values.metrics.podMonitor.enabled (include "holdfast.wanted" (dict "root" . "value" .Values.metrics.serviceMonitor.enabled)) }}true{{ end -}}
+{{- end -}}
+
+{{- /*
+The name of the PrometheusRule, if the monitor names keys of Secrets. The Prometheus operator rejects a monitor whose keys
+are missing, and does not watch this namespace's Secrets. So the manager labels the rule when they are filled or changed,
+which makes the operator look again. With a right on the monitor itself, it could have any Secret sent anywhere.
+*/ -}}
+{{- define "holdfast.reminder" -}}
+{{- $hasKeys := or .Values.tls.enabled (and .Values.auth.enabled (not .Values.metrics.anonymousReads)) -}}
+{{- if and $hasKeys (include "holdfast.hasMonitor" .) }}{{ include "holdfast.fullname" . }}{{ end -}}
+{{- end -}}

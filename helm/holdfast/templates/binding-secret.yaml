@@ -26,9 +26,21 @@ passwordSecretKey: {{ .Values.auth.secretKey | quote }}
 {{- end }}
 {{- if .Values.binding.enabled }}
 {{- $name := printf "%s-binding" (include "holdfast.fullname" .) }}
-{{- /* The manager adds these keys (cli/kubernetes/manager/binding.ts). */}}
+# The manager makes the Secret of this name when the release is complete, with these keys and those of the state.
+# That Secret belongs to this object, and goes with it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}
+  {{- include "holdfast.metadata" (dict "root" .) }}
+data:
+  {{- include "holdfast.binding" . | trim | nindent 2 }}
+{{- /* A Secret that helm has made stays in the manifest, or helm would delete it, and could not roll back to it. */}}
+{{- $made := include "holdfast.leftover" (dict "root" . "kind" "Secret" "name" $name) | fromJson }}
+{{- if and $made (not $made.metadata.ownerReferences) }}
 {{- $data := pick (include "holdfast.generated" (dict "root" . "name" $name) | fromJson) "host" "port" "uri" "clusterUri" "password" "tls" "caData" }}
 {{- range $key, $value := include "holdfast.binding" . | fromYaml }}{{ with $value }}{{ $_ := b64enc . | set $data $key }}{{ end }}{{ end }}
+---
 apiVersion: v1
 kind: Secret
 metadata:
@@ -38,4 +50,5 @@ type: servicebinding.io/redis
 # Not stringData: Kubernetes merges that into data, where a key stays after the chart has dropped it.
 data:
   {{- toYaml $data | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   name: {{ include "holdfast.fullname" . }}-manager
   {{- include "holdfast.metadata" (dict "root" . "component" "manager") }}
 spec:
-  replicas: 1
+  {{ include "holdfast.replicas" (dict "root" . "kind" "Deployment" "name" (printf "%s-manager" (include "holdfast.fullname" .)) "count" 1) }}
   strategy:
     type: Recreate
   # It is ready when a change or a resharding is done.
@@ -45,13 +45,13 @@ spec:
               value: {{ include "holdfast.roster" . }}
             {{- end }}
           ports:
-            - name: probes
+            - name: manager-control
               containerPort: {{ .Values.server.controlPort }}
           {{- range $probe, $timing := dict "startup" (list "healthz" 1 300) "liveness" (list "healthz" 10 6) "readiness" (list "readyz" .Values.server.probes.readinessPeriodSeconds 1) }}
           {{ $probe }}Probe:
             httpGet:
               path: /{{ index $timing 0 }}
-              port: probes
+              port: manager-control
             periodSeconds: {{ index $timing 1 }}
             timeoutSeconds: 5
             failureThreshold: {{ index $timing 2 }}
@@ -60,3 +60,27 @@ spec:
             {{- include "holdfast.mounts" $part | nindent 12 }}
       volumes:
         {{- include "holdfast.volumes" $part | nindent 8 }}
+---
+# For Prometheus.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "holdfast.fullname" . }}-manager
+  {{- include "holdfast.metadata" (dict "root" . "component" "manager" "labels" (dict "holdfast.io/metrics" "yes")) }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "holdfast.selector" . | nindent 4 }}
+    app.kubernetes.io/component: manager
+  ports:
+    - name: manager-control
+      port: {{ .Values.server.controlPort }}
+      targetPort: manager-control
+---
+# The manager keeps the state of the release here, for kubectl get.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "holdfast.fullname" . }}-status
+  {{- include "holdfast.metadata" (dict "root" . "component" "manager") }}

@@ -46,6 +46,13 @@ inputs: {{ list $values.auth.usersSecret $values.events.webhookSecret | compact 
 binding: "{{ if $values.binding.enabled }}{{ include "holdfast.fullname" . }}-binding{{ end }}"
 direct: {host: {{ include "holdfast.entryHost" . }}, port: {{ include "holdfast.entryPort" . }}}
 proxy: {{ if include "holdfast.hasProxy" . }}{host: {{ include "holdfast.proxyHost" . }}, port: {{ int $values.services.proxy.port }}}{{ end }}
+sizes: {{ include "holdfast.hasProxy" . | empty | ternary dict (dict (printf "%s-proxy" (include "holdfast.fullname" .)) $values.proxy.replicas) | merge (include "holdfast.statefulSets" . | fromJson) | toJson }}
+objects: {{ include "holdfast.objects" . }}
+growing: {{ include "holdfast.growing" . }}
+restore: {{ include "holdfast.restoreJob" . | quote }}
+reminder: {{ include "holdfast.reminder" . | quote }}
+inUse: {{ toJson $values.rbac.guarded.inUse }}
+leftOut: {{ toJson $values.rbac.guarded.leftOut }}
 evicted: {{ toJson $evicted }}
 spreads: {{ toJson $spreads }}
 {{- end -}}

@@ -2,7 +2,7 @@
 {{- if and $byPod (eq (toString .Values.metrics.serviceMonitor.enabled) "true") }}
 {{- include "holdfast.refuse" "metrics.podMonitor.enabled: with metrics.serviceMonitor.enabled, every pod would be scraped twice" }}
 {{- end }}
-{{- if or $byPod (include "holdfast.wanted" (dict "root" . "value" .Values.metrics.serviceMonitor.enabled)) }}
+{{- if include "holdfast.hasMonitor" . }}
 {{- $monitor := ternary .Values.metrics.podMonitor .Values.metrics.serviceMonitor $byPod }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -16,7 +16,7 @@ spec:
       {{- include "holdfast.selector" . | nindent 6 }}
     {{- if $byPod }}
     matchExpressions:
-      - {key: app.kubernetes.io/component, operator: In, values: [server, sentinel{{ if include "holdfast.hasProxy" . }}, proxy{{ end }}]}
+      - {key: app.kubernetes.io/component, operator: In, values: [server, sentinel, manager{{ if include "holdfast.hasProxy" . }}, proxy{{ end }}]}
     {{- else }}
       holdfast.io/metrics: "yes"
     {{- end }}
@@ -61,31 +61,31 @@ spec:
           name: {{ include "holdfast.authSecret" . | quote }}
           key: {{ include "holdfast.tokenKey" . | quote }}
       {{- end }}
-    {{- if include "holdfast.hasProxy" . }}
-    - port: proxy-control
+    {{- range include "holdfast.hasProxy" . | empty | ternary (list "manager") (list "proxy" "manager") }}
+    - port: {{ . }}-control
       path: /metrics
       interval: {{ $monitor.interval }}
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
         - targetLabel: job
-          replacement: {{ include "holdfast.fullname" . }}-proxies
+          replacement: {{ include "holdfast.fullname" $ }}-{{ eq . "proxy" | ternary "proxies" . }}
         {{- include "holdfast.yaml" $endpoint.relabelings | nindent 8 }}
       {{- with omit $endpoint "relabelings" }}
       {{- toYaml . | nindent 6 }}
       {{- end }}
     {{- end }}
 {{- end }}
-{{- if include "holdfast.wanted" (dict "root" . "value" .Values.metrics.prometheusRule.enabled) }}
+{{- $hasRules := include "holdfast.wanted" (dict "root" . "value" .Values.metrics.prometheusRule.enabled) }}
+{{- if or $hasRules (include "holdfast.reminder" .) }}
 {{- $groups := list }}
-{{- range $path, $_ := .Files.Glob "files/rules/*.{yml,yaml,json}" }}
+{{- range $path, $_ := $hasRules | empty | ternary dict (.Files.Glob "files/rules/*.{yml,yaml,json}") }}
 {{- $text := $.Files.Get $path }}
 {{- with $.Values.metrics.prometheusRule.runbook }}
 {{- $text = replace "docs/runbook.md" . $text }}
 {{- end }}
 {{- $groups = concat $groups ($text | fromYaml).groups }}
 {{- end }}
-{{- if $groups }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -95,7 +95,6 @@ metadata:
 spec:
   groups:
     {{- toYaml $groups | nindent 4 }}
-{{- end }}
 {{- end }}
 {{- if .Values.metrics.dashboards.enabled }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}

@@ -39,10 +39,15 @@ spec:
       app.kubernetes.io/component: {{ $component }}
   policyTypes: [Ingress, Egress]
   {{- if eq $component "manager" }}
-  {{- with $.Values.networkPolicy.extraIngress }}
   ingress:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    - ports:
+        - protocol: TCP
+          port: {{ $.Values.server.controlPort }}
+      {{- with $.Values.networkPolicy.monitoring }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- include "holdfast.yaml" $.Values.networkPolicy.extraIngress | nindent 4 }}
   {{- else }}
   ingress:
     {{- if $hasBus }}

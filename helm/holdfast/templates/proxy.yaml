@@ -12,12 +12,16 @@ metadata:
   name: {{ $name }}-proxy
   {{- include "holdfast.metadata" (dict "root" . "component" "proxy") }}
 spec:
-  replicas: {{ $proxy.replicas }}
+  {{ include "holdfast.replicas" (dict "root" . "kind" "Deployment" "name" (printf "%s-proxy" $name) "count" $proxy.replicas) }}
   strategy:
     rollingUpdate:
       maxSurge: 1
-      # With a node of its own for each pod, there may be none for a further one.
-      maxUnavailable: {{ eq $proxy.antiAffinity "hard" | ternary 1 0 }}
+      # A quota, or the nodes, may have no room for a further pod.
+      maxUnavailable: {{ or (gt (int $proxy.replicas) 1) (eq $proxy.antiAffinity "hard") | ternary 1 0 }}
+  {{- if .Values.backup.restore.from }}
+  # They start when the restore has ended.
+  progressDeadlineSeconds: 86400
+  {{- end }}
   selector:
     matchLabels:
       {{- include "holdfast.selector" . | nindent 6 }}
@@ -61,7 +65,7 @@ spec:
             # Not `control`, which monitors ask with the token, and by HTTPS.
             - name: proxy-control
               containerPort: {{ $proxy.controlPort }}
-          {{- range $probe, $timing := dict "startup" (list "healthz" 1 300) "liveness" (list "healthz" 10 6) "readiness" (list "readyz" 2 3) }}
+          {{- range $probe, $timing := dict "startup" (list "healthz" 1 86400) "liveness" (list "healthz" 10 6) "readiness" (list "readyz" 2 3) }}
           {{ $probe }}Probe:
             httpGet:
               path: /{{ index $timing 0 }}

@@ -6,6 +6,8 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 # Pods find each other without the caches of the cluster's DNS. The names of these objects are not known in advance.
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}
 - {apiGroups: [""], resources: [secrets], verbs: [list, watch], resourceNames: [{{ include "holdfast.stateSecret" . }}]}
+# For holdfast status.
+- {apiGroups: [""], resources: [configmaps], verbs: [get], resourceNames: [{{ include "holdfast.fullname" . }}-status]}
 {{- end -}}
 
 {{- define "holdfast.podNames" -}}
@@ -40,15 +42,31 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 {{- $name := include "holdfast.fullname" . -}}
 {{- $own := dict "state" true "binding" .Values.binding.enabled -}}
 {{- range $end, $group := dict "auth" .Values.auth "tls" .Values.tls "bus" .Values.cluster }}{{ $_ := and $group.enabled (not $group.existingSecret) | set $own $end }}{{ end -}}
-- {apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ range $end, $is := $own }}{{ if $is }}{{ $name }}-{{ $end }}, {{ end }}{{ end }}]}
+# A server-side apply names its object, so `create` can be limited by name.
+- {apiGroups: [""], resources: [secrets], verbs: [get, patch, create], resourceNames: [{{ range $end, $is := $own }}{{ if $is }}{{ $name }}-{{ $end }}, {{ end }}{{ end }}]}
 {{- with list .Values.auth.existingSecret .Values.tls.existingSecret .Values.cluster.existingSecret .Values.auth.usersSecret .Values.events.webhookSecret | compact }}
 - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: {{ toJson . }}}
 {{- end }}
-# The wish.
-- {apiGroups: [""], resources: [configmaps], verbs: [get, list], resourceNames: [{{ include "holdfast.roster" . }}]}
+# It compares the release's objects with the wish. Only ConfigMaps may have what is not its business.
+{{- range $path, $names := include "holdfast.objects" . | fromJson }}
+{{- $group := hasPrefix "apis/" $path | ternary (index (splitList "/" $path) 1) "" }}
+- {apiGroups: [{{ quote $group }}], resources: [{{ base $path }}], {{ if eq (base $path) "configmaps" }}verbs: [get, list], resourceNames: {{ toJson $names }}{{ else }}verbs: [list]{{ end }}}
+{{- end }}
 - {apiGroups: [""], resources: [pods], verbs: [list]}
-- {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
+- {apiGroups: [""], resources: [configmaps], verbs: [patch], resourceNames: [{{ $name }}-status]}
 - {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch], resourceNames: {{ include "holdfast.statefulSets" . | fromJson | keys | sortAlpha | toJson }}}
+{{- if include "holdfast.hasProxy" . }}
+- {apiGroups: [apps], resources: [deployments/scale], verbs: [patch], resourceNames: [{{ $name }}-proxy]}
+{{- end }}
+{{- with include "holdfast.growing" . | fromJson }}
+- {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, patch], resourceNames: {{ keys . | sortAlpha | toJson }}}
+{{- end }}
+{{- with include "holdfast.restoreJob" . }}
+- {apiGroups: [batch], resources: [jobs], verbs: [get], resourceNames: [{{ . }}]}
+{{- end }}
+{{- with include "holdfast.reminder" . }}
+- {apiGroups: [monitoring.coreos.com], resources: [prometheusrules], verbs: [patch], resourceNames: [{{ quote . }}]}
+{{- end }}
 - {apiGroups: [""], resources: [events], verbs: [create]}
 - {apiGroups: [apps], resources: [deployments], verbs: [get], resourceNames: [{{ $name }}-manager]}
 - {apiGroups: [""], resources: [pods/eviction], verbs: [create]{{ if not (include "holdfast.hasProxy" .) }}, resourceNames: {{ include "holdfast.podNames" . }}{{ end }}}

@@ -1,31 +1,18 @@
-{{- if .Values.backup.restore.from }}
+{{- define "holdfast.restorePod" -}}
 {{- $backup := .Values.backup }}
 {{- $at := $backup.restore.at | default "latest" }}
 {{- /* The role for the store belongs to the servers' account. */}}
 {{- $part := dict "root" . "component" "restore" "account" (or (include "holdfast.backupIdentity" .) .Values.cluster.enabled | not | ternary "sentinel" "server") }}
-{{- /* An upgrade that adds the servers, or corrects their installation or this hook, must not leave them empty. */}}
-{{- $last := lookup "v1" "Pod" (include "holdfast.namespaceName" .) (printf "%s-restore" (include "holdfast.fullname" .)) | default dict }}
-{{- $hasFailed := has (dig "status" "phase" "" $last) (list "Pending" "Failed") }}
-{{- /* A release whose hook lacks the annotation may have been filled by hand since. */}}
-{{- $isDue := or (and (include "holdfast.seesCluster" .) (include "holdfast.mayBeNew" .)) (and $hasFailed (dig "metadata" "annotations" "holdfast.io/retry" "" $last)) }}
-# Fills a new release from a backup.
-apiVersion: v1
-kind: Pod
 metadata:
-  name: {{ include "holdfast.fullname" . }}-restore
-  namespace: {{ include "holdfast.namespace" . }}
   labels:
-    {{- include "holdfast.labels" . | nindent 4 }}
+    {{- include "holdfast.podLabels" . | nindent 4 }}
     app.kubernetes.io/component: restore
     # With the proxy of a service mesh, the pod might never end.
     sidecar.istio.io/inject: "false"
   annotations:
     linkerd.io/inject: disabled
-    holdfast.io/retry: "true"
-    helm.sh/hook: post-install{{ if $isDue }},post-upgrade{{ end }}
-    helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  restartPolicy: Never
+  restartPolicy: OnFailure
   {{- include "holdfast.podSpec" $part | nindent 2 }}
   {{- include "holdfast.taskPlacement" . | nindent 2 }}
   containers:
@@ -36,6 +23,11 @@ spec:
         {{- include "holdfast.serverResources" . | nindent 8 }}
       {{- include "holdfast.container" $part | nindent 6 }}
         {{- include "holdfast.expectedEnvironment" . | nindent 8 }}
+        {{- if .Values.cluster.enabled }}
+        # The cluster's Service has no pod until the restore has ended.
+        - name: HOLDFAST_RESTORE_NODE
+          value: {{ include "holdfast.firstServerSet" . }}-0.{{ include "holdfast.dataDomain" . }}:{{ int .Values.server.port }}
+        {{- end }}
         - name: HOLDFAST_RESTORE_FROM
           value: {{ $backup.restore.from | quote }}
         {{- with $backup.restore.history }}
@@ -64,4 +56,23 @@ spec:
     {{- include "holdfast.volumes" $part | nindent 4 }}
     {{- include "holdfast.backupVolumes" . | trim | nindent 4 }}
     {{- include "holdfast.yaml" .Values.server.extraVolumes | nindent 4 }}
+{{- end }}
+
+{{- /* The name of the Job, if the release may need it. A Job cannot change, so corrected values give another. */ -}}
+{{- define "holdfast.restoreJob" -}}
+{{- if and .Values.backup.restore.from (ne (get (include "holdfast.state" . | fromJson) "stage") "serving") -}}
+{{ include "holdfast.fullname" . }}-restore-{{ include "holdfast.restorePod" . | sha256sum | trunc 5 }}
+{{- end -}}
+{{- end }}
+{{- with include "holdfast.restoreJob" . }}
+# Fills a new release from a backup. No pod is ready before that, so a hook would never start under helm --wait.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ . }}
+  {{- include "holdfast.metadata" (dict "root" $ "component" "restore") }}
+spec:
+  backoffLimit: 10000
+  template:
+    {{- include "holdfast.restorePod" $ | trim | nindent 4 }}
 {{- end }}

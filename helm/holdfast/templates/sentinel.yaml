@@ -8,7 +8,7 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "component" "sentinel") }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-sentinels
-  replicas: {{ $sentinel.replicas }}
+  {{ include "holdfast.replicas" (dict "root" . "kind" "StatefulSet" "name" (printf "%s-sentinel" (include "holdfast.fullname" .)) "count" $sentinel.replicas) }}
   podManagementPolicy: Parallel
   {{- include "holdfast.updateStrategy" "RollingUpdate" | nindent 2 }}
   {{- if $sentinel.persistence.enabled }}

@@ -13,7 +13,7 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "component" "server" "shard" $shard "own" (include "holdfast.shardAnnotations" $part | fromJson)) }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-data
-  replicas: {{ $server.replicas }}
+  {{ include "holdfast.replicas" (dict "root" . "kind" "StatefulSet" "name" (include "holdfast.serverSet" $part) "count" $server.replicas) }}
   # All start at once: the sentinels or the cluster say which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
   {{- include "holdfast.updateStrategy" $server.updateStrategy | nindent 2 }}

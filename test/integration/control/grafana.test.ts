@@ -253,7 +253,8 @@ test('every recording rule has values', async () => {
 const withoutLimit = (expr: string) => expr.replace(/ (==|!=|[<>]=?) [\d.]+$/, '')
 
 test('what every alert looks at, compares with and demands besides has values', async () => {
-  const alerts = alertGroups.flatMap(group => group.rules)
+  // Only a manager has the series of a release (test/integration/helm/manager.long.test.ts).
+  const alerts = alertGroups.flatMap(({ name, rules }) => (name === 'holdfast-release' ? [] : rules))
   const parts = alerts.flatMap(({ of, when, and = [] }) => {
     const compared = /^[<>] (?:[\d.]+ \* )?([a-z].*)$/.exec(when)?.[1]
     const besides = and.map(expr => withoutLimit(expr.replace(/^on \([^)]*\) /, '')))

@@ -216,6 +216,18 @@ describe('helm', () => {
     ]
     const open = references(manifest).filter(id => !ids.includes(id) && !outside.includes(id.split(' ')[1]))
     expect(open).toEqual([])
+    const wish = JSON.parse(manifest.find(({ data }) => data?.wish)!.data.wish)
+    const watched = Object.entries(wish.objects).flatMap(([path, names]) =>
+      names.map(name => `${path} ${name}`),
+    )
+    const needed = manifest
+      .filter(({ kind, apiVersion }) => kind !== 'Secret' && !apiVersion.startsWith('monitoring'))
+      .filter(({ metadata }) => !/-(dashboard-.*|one|two)$/.test(metadata.name))
+      .map(({ kind, apiVersion, metadata }) => {
+        const plural = `${kind.toLowerCase().replace(/y$/, 'ie')}s`
+        return `${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${plural} ${metadata.name}`
+      })
+    expect(watched.sort()).toEqual(needed.sort())
   })
 
   test.each(readdirSync(join(chartDirectory, 'sizes')))('the size %s renders', size => {

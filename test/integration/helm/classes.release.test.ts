@@ -37,9 +37,20 @@ const immutableOf = (objects: Manifest) =>
 /** What the manager has put in force, and what its rotation and its keeper of shards go by. */
 function goalOf(objects: Manifest) {
   const { modes, sharing, usesProxy, controlToken, busSecret, hasTls, certificate } = stateIn(objects)!
-  const { auth, servers } = wishIn(objects)!
+  const { auth, servers, growing } = wishIn(objects)!
   const password = textsOf(objects, auth!.secret)![auth!.passwordKey]
-  return { modes, sharing, usesProxy, controlToken, busSecret, hasTls, certificate, password, servers }
+  return {
+    modes,
+    sharing,
+    usesProxy,
+    controlToken,
+    busSecret,
+    hasTls,
+    certificate,
+    password,
+    servers,
+    growing,
+  }
 }
 
 describe.each([...Map.groupBy(CHANGES, ({ from }) => from)])('in a release with %j', (from, changes) => {

@@ -23,7 +23,7 @@ const shards = [0, 1, 2, 3].map(number => `holdfast-shard-${number}`)
 test('there are shards and a manager, and nothing of the sentinels', () => {
   expect(namesOf('StatefulSet')).toEqual(shards)
   expect(namesOf('Deployment')).toEqual(['holdfast-manager'])
-  expect(namesOf('Service')).toEqual(['holdfast-data', 'holdfast-cluster'])
+  expect(namesOf('Service')).toEqual(['holdfast-manager', 'holdfast-data', 'holdfast-cluster'])
   expect(namesOf('ConfigMap')).toContain('holdfast-dashboard-cluster')
   // kubectl apply runs hooks as plain pods, so it gets none.
   expect(namesOf('Pod')).toEqual([])
@@ -31,7 +31,7 @@ test('there are shards and a manager, and nothing of the sentinels', () => {
   expect(binding(manifest)).toMatchObject({ host, 'cluster.nodes': `${host}:6379` })
   expect(binding(manifest)).not.toHaveProperty('sentinels')
   expect(find(manifest, 'ServiceMonitor', 'holdfast').spec).toMatchObject({
-    endpoints: [{ tlsConfig: { serverName: host } }],
+    endpoints: [{ tlsConfig: { serverName: host } }, { port: 'manager-control' }],
   })
 })
 

@@ -15,7 +15,6 @@ import {
   chartDirectory,
   find,
   type Manifest,
-  parseManifest,
   render,
   type Values,
   valueArgs,
@@ -224,7 +223,7 @@ test('a release of 0.7.0 without a manager is refused, and keeps its password by
 })
 
 const RESTORE = { 'backup.restore.from': 's3://bucket/shop' }
-const restoresNow = async () => (await api.helm('get', 'hooks', 'holdfast')).includes('post-upgrade')
+const restoresNow = () => api.objects.some(({ kind }) => kind === 'Job')
 
 test('as a dependency that an upgrade adds, it is a new release', async () => {
   const parent = join(scratch, 'shop')
@@ -251,18 +250,9 @@ test('an installation that has never come up is still new, and still has to be r
   const state = JSON.stringify({ ...stateIn(api.objects), stage: 'new' })
   find(api.objects, 'Secret', 'holdfast-state').data = { state: btoa(state) }
   await upgrade(smaller)
-  expect([modes(), await restoresNow()]).toEqual(['no proxy', true])
-  const hook = find(parseManifest(await api.helm('get', 'hooks', 'holdfast')), 'Pod', 'holdfast-restore')
-  const unmarked = { ...hook, metadata: { name: hook.metadata.name } }
-  for (const [pod, phase, isRepeated] of [
-    [hook, 'Failed', true],
-    [hook, 'Succeeded', false],
-    [unmarked, 'Failed', false],
-  ] as const) {
-    api.put({ ...pod, status: { phase } })
-    await upgrade(smaller)
-    expect(await restoresNow()).toBe(isRepeated)
-  }
+  expect([modes(), restoresNow()]).toEqual(['no proxy', true])
+  await upgrade(smaller)
+  expect(restoresNow()).toBe(false)
 })
 
 function testKeeping(values: Values, wanted: string, chart: string): void {
@@ -456,7 +446,9 @@ describe('the memory request', () => {
   ])('with %j is %s, also for a restore', (values, wanted) => {
     const objects = render({ ...values, 'backup.restore.from': 's3://bucket/shop' })
     expect(request(objects)).toBe(wanted)
-    expect(find(objects, 'Pod', 'holdfast-restore').spec.containers[0].resources.requests.memory).toBe(wanted)
+    expect(
+      objects.find(({ kind }) => kind === 'Job')!.spec.template.spec.containers[0].resources.requests.memory,
+    ).toBe(wanted)
   })
 
   test.each(['small', 'medium', 'large'])(

@@ -66,10 +66,12 @@ afterEach(({ task }) => {
 afterAll(() => release.remove())
 
 test('manifests without values become a release with a password, quorum writes and a proxy', async () => {
+  await expect.poll(() => stateIn(release.objects)?.stage).toBe('serving')
+  expect(textsOf(release.objects, 'holdfast-binding')).toBeNull()
+  release.isReady = true
   await expect.poll(() => binding(release.objects).uri).toMatch(/^redis:\/\/default:\w{32}@holdfast-proxy\./)
   await expectService()
   expect(await ask(SERVERS[0], 'INFO quorum')).toContain('quorum_mode:durable')
-  release.isReady = true
   await expect.poll(pending).toBe('')
 })
 
@@ -86,6 +88,28 @@ test('a sync that wipes the Secrets changes nothing', async () => {
     release.patch(secret, { data: Object.fromEntries(Object.keys(secret.data).map(key => [key, null])) })
   }
   await expect.poll(texts).toEqual(before)
+})
+
+test('deleted Secrets are made again, and a deleted Service is named in the status and the metrics', async () => {
+  const secrets = ['holdfast-auth', 'holdfast-binding']
+  const texts = () => [
+    ...secrets.map(name => textsOf(release.objects, name)),
+    stateIn(release.objects)?.password,
+  ]
+  const before = texts()
+  const deleted = [...secrets, 'holdfast-state'].map(name => find(release.objects, 'Secret', name))
+  deleted.push(find(release.objects, 'Service', 'holdfast-proxy'))
+  release.objects = release.objects.filter(each => !deleted.includes(each))
+  const status = () => find(release.objects, 'ConfigMap', 'holdfast-status').data
+  await expect
+    .poll(status)
+    .toMatchObject({ health: 'critical', findings: expect.stringContaining('lacks services/holdfast-proxy') })
+  const metrics = await fetch(`http://${release.addressOf(MANAGER)}:${port + 1}/metrics`)
+  expect(await metrics.text()).toMatch(
+    /^holdfast_release_findings \d$.*^holdfast_release_finding\{.*level="critical",text=/ms,
+  )
+  await expect.poll(texts).toEqual(before)
+  apply()
 })
 
 test('a state of a later release stops the manager, and stays', async () => {

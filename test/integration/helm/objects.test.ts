@@ -90,7 +90,7 @@ test('all pods have one deployment-id, which follows from the names', () => {
 test('a password is in Secrets only', () => {
   const others = byDefault.filter(({ kind }) => kind !== 'Secret')
   expect(JSON.stringify(others)).not.toContain('of-the-test')
-  expect(binding(render({ 'auth.existingSecret': 'mine' }))).toMatchObject({
+  expect(of({ 'auth.existingSecret': 'mine' }, 'ConfigMap', 'holdfast-binding').data).toMatchObject({
     passwordSecret: 'mine',
   })
   const made = of({}, 'Secret', 'holdfast-auth')
@@ -112,7 +112,7 @@ test.each<[Values, string]>([
 
 test('no Secret has stringData, whose removed keys would stay in the cluster', () => {
   const secrets = render({ ...knownSecrets, 'tls.enabled': true }).filter(({ kind }) => kind === 'Secret')
-  expect(secrets.map(secret => 'stringData' in secret)).toEqual([false, false, false, false])
+  expect(secrets.map(secret => 'stringData' in secret)).toEqual([false, false, false])
 })
 
 test('the notes warn of a maxmemory whose resident memory may exceed the limit', () => {
@@ -212,6 +212,7 @@ test('a PodMonitor replaces the ServiceMonitor, with the same token and jobs', (
       ],
     },
     { port: 'proxy-control' },
+    { port: 'manager-control' },
   ])
 })
 
@@ -270,7 +271,7 @@ test.each([
     { name: 'HOLDFAST_BACKUP_S3_AUTH', value: auth },
     { name: 'HOLDFAST_BACKUP_S3_ADDRESSING', value: 'virtual' },
   ])
-  expect(find(manifest, 'Pod', 'holdfast-restore').spec).toMatchObject({
+  expect(manifest.find(({ kind }) => kind === 'Job')!.spec.template.spec).toMatchObject({
     serviceAccountName: 'holdfast',
     containers: [{ env }],
   })

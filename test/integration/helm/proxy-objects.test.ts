@@ -50,6 +50,7 @@ test('Prometheus sends its token to no proxy, which has no HTTPS', () => {
   expect(endpoints.map(each => [each.port, 'authorization' in each])).toEqual([
     ['control', true],
     ['proxy-control', false],
+    ['manager-control', false],
   ])
 })
 

@@ -55,8 +55,9 @@ describe.each<Values>([
   })
 
   test('no right makes a pod, runs a command in one, or changes a pod template', () => {
-    const named = /^(patch (secrets|configmaps|pods|statefulsets\/scale)|delete (pods|statefulsets))$/
-    const unnamed = /^(create (events|pods\/eviction)|(list|watch) (pods|statefulsets|endpointslices))$/
+    const named =
+      /^(patch (secrets|configmaps|pods|(statefulsets|deployments)\/scale)|create secrets|delete (pods|statefulsets))$/
+    const unnamed = /^(create (events|pods\/eviction)|watch endpointslices|list (?!secrets|configmaps)\w+)$/
     const isHarmless = ({ verb, resource, names }: Right): boolean =>
       unnamed.test(`${verb} ${resource}`) ||
       (Boolean(names?.length) &&
@@ -83,5 +84,7 @@ test.each<[Values, string[]]>([
 test('rbac.create=false leaves out just what templates/rbac.yaml shows', () => {
   const [roles, rest] = [render({}, '--show-only=templates/rbac.yaml'), render({ 'rbac.create': false })]
   expect(new Set(roles.map(({ kind }) => kind))).toEqual(new Set(['Role', 'RoleBinding']))
-  expect(new Set([...roles, ...rest])).toEqual(new Set(render()))
+  // The wish lists the Roles that the chart has made.
+  const setOf = (all: Manifest) => new Set(all.filter(({ data }) => !data?.wish))
+  expect(setOf([...roles, ...rest])).toEqual(setOf(render()))
 })

@@ -104,6 +104,5 @@ test('they have no data, so that no sync undoes what it fills in', () => {
     'holdfast-bus': [],
     'holdfast-tls': [],
     'holdfast-state': [],
-    'holdfast-binding': expect.not.arrayContaining(['uri']),
   })
 })

@@ -1,5 +1,6 @@
 /* What helm keeps of a running release, and what it refuses, by what it finds in the cluster. */
 import { beforeEach, expect, test } from 'vitest'
+import { managed } from '../../support/kubernetes/manager.ts'
 import {
   chartDirectory,
   find,
@@ -56,4 +57,28 @@ test('running sets keep their claim templates, and their volumes cannot shrink',
   const after = await api.render({ 'server.persistence.size': '16Gi', 'global.storageClass': 'fast' })
   expect(claimOf(after)).toEqual(claimOf(api.objects))
   await expect(api.render({ 'server.persistence.size': '4Gi' })).rejects.toThrow('Set it to 8Gi or more')
+})
+
+test('an upgrade may switch TLS and backups off, but not leave them out', async () => {
+  api.objects = await managed(
+    render({ 'tls.enabled': true, backup: { to: 's3://shop/a', keySecret: 'key' } }),
+  )
+  await expect(api.render()).rejects.toThrow('tls.enabled, backup.to: the release has this')
+  const unencrypted = api.render({ 'tls.enabled': false, 'backup.to': 's3://shop/a' })
+  await expect(unencrypted).rejects.toThrow('backup.keySecret: the release has this')
+  const off = await api.render({ 'tls.enabled': false, 'backup.to': '' })
+  expect(find(off, 'ConfigMap', 'holdfast-server').data['server.conf']).not.toMatch(/tls-port|backup-to/)
+})
+
+test('replicas are left out where somebody else has scaled what Helm 4 has applied', async () => {
+  api.objects = render()
+  const scaled = { manager: 'kubectl', operation: 'Update', fieldsV1: { 'f:spec': { 'f:replicas': {} } } }
+  const sets = { holdfast: 'Apply', 'holdfast-sentinel': 'Update' }
+  for (const [name, operation] of Object.entries(sets))
+    find(api.objects, 'StatefulSet', name).metadata.managedFields = [{ manager: 'helm', operation }, scaled]
+  const after = await api.render()
+  expect(Object.keys(sets).map(name => find(after, 'StatefulSet', name).spec.replicas)).toEqual([
+    undefined,
+    3,
+  ])
 })

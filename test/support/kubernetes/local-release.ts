@@ -18,6 +18,8 @@ import { DIST } from './pods.ts'
 const CERTIFICATE = join(import.meta.dirname, 'api-cert.pem')
 const SERVICES = { server: 'holdfast-data', sentinel: 'holdfast-sentinels' }
 
+const pluralOf = ({ kind }: KubernetesObject): string => `${kind.toLowerCase().replace(/y$/, 'ie')}s`
+
 export class LocalRelease {
   objects: Manifest = []
   /** Whether the API shows the pods as ready. */
@@ -106,6 +108,13 @@ export class LocalRelease {
     rmSync(this.directory, { recursive: true })
   }
 
+  private create(object: KubernetesObject): void {
+    this.objects.push(object)
+    for (const [response, watched] of this.watches)
+      if (watched?.metadata.name === object.metadata.name) this.watches.set(response, object)
+    this.changed(object)
+  }
+
   private changed(object: KubernetesObject): void {
     Object.assign(object.metadata, { resourceVersion: `${++this.version}` })
     for (const [response, watched] of this.watches) if (watched === object) this.tell(response, object)
@@ -121,9 +130,7 @@ export class LocalRelease {
     const [, plural, inPath] = /\/namespaces\/default\/(\w+)(?:\/(.+))?/.exec(pathname)!
     const name = inPath ?? query.get('fieldSelector')?.replace('metadata.name=', '')
     const body = request.method!.startsWith('P') ? await json(request) : null
-    const object = this.objects.find(
-      each => `${each.kind.toLowerCase()}s` === plural && each.metadata.name === name,
-    )
+    const object = this.objects.find(each => pluralOf(each) === plural && each.metadata.name === name)
     const version = object?.metadata.resourceVersion ?? '0'
     const reply = (status: number, text: object): void =>
       void response.writeHead(status).end(JSON.stringify(text))
@@ -134,13 +141,17 @@ export class LocalRelease {
     } else if (body !== null) {
       if ((body.metadata?.resourceVersion ?? version) !== version) return reply(409, {})
       if (object !== undefined) this.patch(object, body)
-      reply(200, object ?? {})
+      else if (body.kind === 'Secret') this.create(body)
+      reply(200, object ?? body)
     } else if (inPath !== undefined) reply(object ? 200 : 404, object ?? {})
     else
-      reply(200, { metadata: { resourceVersion: version }, items: object ? [object] : this.listOf(plural!) })
+      reply(200, {
+        metadata: { resourceVersion: version },
+        items: object ? [object] : this.listOf(plural!, query),
+      })
   }
 
-  private listOf(plural: string): object[] {
+  private listOf(plural: string, query: URLSearchParams): object[] {
     if (plural === 'endpointslices') {
       return Object.entries(SERVICES).map(([component, name]) => ({
         metadata: { name, labels: { 'kubernetes.io/service-name': name } },
@@ -149,10 +160,17 @@ export class LocalRelease {
           .map(({ name, address }) => ({ addresses: [address], targetRef: { name } })),
       }))
     }
-    if (plural === 'statefulsets') {
+    if (plural !== 'pods') {
       return this.objects
-        .filter(({ kind }) => kind === 'StatefulSet')
-        .map(set => ({ ...set, status: { replicas: set.spec.replicas, updatedReplicas: set.spec.replicas } }))
+        .filter(each => pluralOf(each) === plural && !query.get('fieldSelector'))
+        .filter(
+          ({ metadata }) =>
+            !metadata.name.endsWith('-manager') || !query.get('labelSelector')?.includes(' in '),
+        )
+        .map(each => ({
+          ...each,
+          status: { replicas: each.spec?.replicas, updatedReplicas: each.spec?.replicas },
+        }))
     }
     const status = { conditions: [{ type: 'Ready', status: this.isReady ? 'True' : 'False' }] }
     return this.pods

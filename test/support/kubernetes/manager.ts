@@ -97,12 +97,20 @@ export class Manager {
     this.said.push(...refusalsOf(state, wish))
     for (let round = 0; round < ROUNDS_MAX && !this.said[0]?.includes('cannot change'); round++) {
       const workloads = { pods: podsOf(objects), rollout: null }
-      const next = nextState({ ...state, stage: 'serving' }, wish, await sources.read(wish, state), workloads)
+      const next = nextState(
+        { ...state, stage: 'serving', awaitsRestore: undefined },
+        wish,
+        await sources.read(wish, state),
+        workloads,
+      )
       this.said.push(...next.steps)
       state = next.state
     }
     await secrets.patch({ name: 'holdfast-state' }, { state: JSON.stringify(state) })
-    if (wish.binding) await secrets.patch({ name: wish.binding }, bindingOf(wish, state))
+    if (!wish.binding) return
+    const metadata = { name: wish.binding, ownerReferences: [{}] }
+    if (!textsOf(objects, wish.binding)) objects.push({ apiVersion: 'v1', kind: 'Secret', metadata })
+    await secrets.patch(metadata, bindingOf(wish, state, named(objects, 'ConfigMap', wish.binding)?.data))
   }
 
   private async begin(wish: Wish, sources: Sources, objects: Manifest): Promise<State | null> {

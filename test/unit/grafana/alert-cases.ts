@@ -94,6 +94,20 @@ const availability: Record<string, AlertCase> = {
     at: '6m',
     summary: 'a:1 of JOB runs but is not ready',
   },
+  HoldfastReleaseBroken: {
+    series: { 'holdfast_release_finding{@,level="critical",text="Mend it."}': flat(1) },
+    quiet: { 'holdfast_release_finding{@,level="critical",text="Mend it."}': 'stale' },
+    at: '1m',
+    labels: { level: 'critical', text: 'Mend it.' },
+    summary: 'JOB: Mend it.',
+  },
+  HoldfastReleaseBlocked: {
+    series: { 'holdfast_release_findings{@}': gone },
+    quiet: { 'holdfast_release_findings{@}': flat(0) },
+    at: '7m',
+    only: { ...group, text: 'The manager has been gone for 5 minutes. holdfast status names the remedy.' },
+    summary: 'JOB: The manager has been gone for 5 minutes. holdfast status names the remedy.',
+  },
   HoldfastRestarts: {
     series: { 'redis_start_time_seconds{@}': stepping(20, 40, 60) },
     quiet: { 'redis_start_time_seconds{@}': stepping(20, 40) },

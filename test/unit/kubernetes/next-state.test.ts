@@ -162,3 +162,16 @@ test.each<[object, RegExp]>([
   expect(refusalsOf(state, WISH)).toEqual([])
   expect(refusalsOf(state, { ...WISH, ...wish })).toEqual([expect.stringMatching(reason)])
 })
+
+test('rendered manifests that leave out TLS keep it, until they switch it off or helm goes back', () => {
+  const secure = { ...STATE, hasTls: true, guarded: ['tls.enabled', 'backup.to'] }
+  const forgetful = { ...WISH, leftOut: ['tls.enabled', 'backup.to', 'auth.usersSecret'] }
+  expect(next(secure, forgetful).state).toEqual(secure)
+  expect(refusalsOf(secure, forgetful).join()).toMatch(
+    /^These values leave out tls.enabled.*TLS stays on.*backup.to[^,]*, which/,
+  )
+  for (const wish of [WISH, { ...forgetful, revision: 1 }]) {
+    expect(next(secure, wish).state).toMatchObject({ hasTls: false, guarded: undefined })
+    expect(refusalsOf(secure, wish)).toEqual([])
+  }
+})

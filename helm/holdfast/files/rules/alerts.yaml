@@ -914,6 +914,31 @@ groups:
           summary: "{{ $labels.instance }} of {{ $labels.job }} has become the primary of its shard"
           description: "A failover, planned or not, took place within the last ten minutes."
           runbook_url: "docs/runbook.md#holdfastshardfailover"
+  - name: "holdfast-release"
+    rules:
+      - alert: "HoldfastReleaseBroken"
+        expr: "holdfast_release_finding{level=\"critical\"} == 1"
+        for: "0m"
+        labels:
+          severity: "critical"
+          component: "availability"
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.text }}"
+          description: "Clients may not get in, or a pod that is replaced may not start."
+          runbook_url: "docs/runbook.md#holdfastreleasebroken"
+      - alert: "HoldfastReleaseBlocked"
+        expr: |-
+          holdfast_release_finding{level="warning"} == 1
+          or label_replace(group by (namespace, job) (last_over_time(holdfast_release_findings[1h]))
+          unless group by (namespace, job) (last_over_time(holdfast_release_findings[5m])), "text", "The manager has been gone for 5 minutes. holdfast status names the remedy.", "", "")
+        for: "0m"
+        labels:
+          severity: "warning"
+          component: "availability"
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.text }}"
+          description: "The release serves, but is not as its values say."
+          runbook_url: "docs/runbook.md#holdfastreleaseblocked"
   - name: "holdfast-persistence"
     rules:
       - alert: "HoldfastDamageFound"

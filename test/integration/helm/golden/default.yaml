@@ -102,6 +102,10 @@
     policyTypes:
       - Ingress
       - Egress
+    ingress:
+      - ports:
+          - protocol: TCP
+            port: 9379
     egress:
       - to:
           - podSelector:
@@ -404,30 +408,6 @@
 - apiVersion: v1
   kind: Secret
   metadata:
-    name: holdfast-binding
-    namespace: default
-    labels:
-      app.kubernetes.io/name: holdfast
-      app.kubernetes.io/instance: holdfast
-      app.kubernetes.io/version: 0.8.0
-      app.kubernetes.io/managed-by: Helm
-      helm.sh/chart: holdfast-0.8.0
-  type: servicebinding.io/redis
-  data:
-    passwordSecret: aG9sZGZhc3QtYXV0aA==
-    passwordSecretKey: cGFzc3dvcmQ=
-    primaryName: bXltYXN0ZXI=
-    provider: aG9sZGZhc3Q=
-    replicaHost: aG9sZGZhc3QtcmVwbGljYS5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2Fs
-    replicaPort: NjM3OQ==
-    sentinelHost: aG9sZGZhc3Qtc2VudGluZWwuZGVmYXVsdC5zdmMuY2x1c3Rlci5sb2NhbA==
-    sentinelPort: MjYzNzk=
-    sentinels: aG9sZGZhc3Qtc2VudGluZWwtMC5ob2xkZmFzdC1zZW50aW5lbHMuZGVmYXVsdC5zdmMuY2x1c3Rlci5sb2NhbDoyNjM3OSxob2xkZmFzdC1zZW50aW5lbC0xLmhvbGRmYXN0LXNlbnRpbmVscy5kZWZhdWx0LnN2Yy5jbHVzdGVyLmxvY2FsOjI2Mzc5LGhvbGRmYXN0LXNlbnRpbmVsLTIuaG9sZGZhc3Qtc2VudGluZWxzLmRlZmF1bHQuc3ZjLmNsdXN0ZXIubG9jYWw6MjYzNzk=
-    type: cmVkaXM=
-    username: ZGVmYXVsdA==
-- apiVersion: v1
-  kind: Secret
-  metadata:
     name: holdfast-auth
     namespace: default
     labels:
@@ -456,6 +436,41 @@
 - apiVersion: v1
   kind: ConfigMap
   metadata:
+    name: holdfast-binding
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.8.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.8.0
+  data:
+    type: redis
+    provider: holdfast
+    replicaHost: holdfast-replica.default.svc.cluster.local
+    replicaPort: "6379"
+    sentinelHost: holdfast-sentinel.default.svc.cluster.local
+    sentinelPort: "26379"
+    sentinels: holdfast-sentinel-0.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-1.holdfast-sentinels.default.svc.cluster.local:26379,holdfast-sentinel-2.holdfast-sentinels.default.svc.cluster.local:26379
+    primaryName: mymaster
+    username: default
+    passwordSecret: holdfast-auth
+    passwordSecretKey: password
+- apiVersion: v1
+  kind: ConfigMap
+  metadata:
+    name: holdfast-status
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.8.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.8.0
+      app.kubernetes.io/component: manager
+- apiVersion: v1
+  kind: ConfigMap
+  metadata:
     name: holdfast-members
     namespace: default
     labels:
@@ -465,7 +480,7 @@
       app.kubernetes.io/managed-by: Helm
       helm.sh/chart: holdfast-0.8.0
   data:
-    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"durable","sharedConfig":"yes"},"given":{},"inputs":[],"isStandby":false,"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
+    wish: '{"againstQuorum":"","auth":{"isOwn":true,"oldPasswordSeconds":3600,"passwordKey":"password","secret":"holdfast-auth","tokenKey":"control-token"},"binding":"holdfast-binding","bringsData":false,"bus":null,"checksum":"81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5","direct":{"host":"holdfast-primary.default.svc.cluster.local","port":6379},"evicted":["server","sentinel","proxy"],"fixed":{"auth.enabled":true,"cache":false,"cluster.enabled":false,"clusterDomain":"cluster.local","deploymentId":"holdfast.default","primaryName":"mymaster","sentinel.port":26379,"server.persistence.enabled":true,"server.port":6379,"server.primaryPort":6378},"forNew":{"quorumWrites":"durable","sharedConfig":"yes"},"given":{},"growing":{},"inUse":[],"inputs":[],"isStandby":false,"leftOut":["tls.enabled","backup.to","auth.usersSecret","events.webhookSecret"],"memory":{"hasBackups":false,"isCluster":false,"isComputed":true,"limit":1073741824,"maxmemory":704643072},"objects":{"api/v1/configmaps":["holdfast-members","holdfast-status","holdfast-binding","holdfast-server","holdfast-sentinel"],"api/v1/serviceaccounts":["holdfast","holdfast-manager","holdfast-sentinel","holdfast-proxy"],"api/v1/services":["holdfast-data","holdfast-manager","holdfast-primary","holdfast-sentinel","holdfast-sentinels","holdfast-replica","holdfast-proxy","holdfast-proxies"],"apis/apps/v1/deployments":["holdfast-proxy","holdfast-manager"],"apis/apps/v1/statefulsets":["holdfast","holdfast-sentinel"],"apis/networking.k8s.io/v1/networkpolicies":["holdfast-server","holdfast-manager","holdfast-sentinel","holdfast-proxy"],"apis/policy/v1/poddisruptionbudgets":["holdfast","holdfast-sentinel","holdfast-proxy"],"apis/rbac.authorization.k8s.io/v1/rolebindings":["holdfast-endpoints","holdfast-label","holdfast-manager","holdfast-proxy"],"apis/rbac.authorization.k8s.io/v1/roles":["holdfast-endpoints","holdfast-label","holdfast-manager","holdfast-proxy"]},"proxy":{"host":"holdfast-proxy.default.svc.cluster.local","port":6379},"reminder":"","restore":"","revision":0,"selector":"app.kubernetes.io/name=holdfast,app.kubernetes.io/instance=holdfast","servers":{"holdfast":3},"sizes":{"holdfast":3,"holdfast-proxy":2,"holdfast-sentinel":3},"spreads":{"node":["server","sentinel","proxy"],"zone":["server","sentinel","proxy"]},"tls":{"addresses":["127.0.0.1"],"extras":[],"isOn":false,"isOwn":true,"names":[],"secret":"holdfast-tls"}}'
     servers: |
       holdfast-0.holdfast-data.default.svc.cluster.local:6379
       holdfast-1.holdfast-data.default.svc.cluster.local:6379
@@ -575,6 +590,14 @@
         - watch
       resourceNames:
         - holdfast-state
+    - apiGroups:
+        - ""
+      resources:
+        - configmaps
+      verbs:
+        - get
+      resourceNames:
+        - holdfast-status
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
   metadata:
@@ -594,6 +617,7 @@
       verbs:
         - get
         - patch
+        - create
       resourceNames:
         - holdfast-auth
         - holdfast-binding
@@ -607,10 +631,26 @@
         - list
       resourceNames:
         - holdfast-members
+        - holdfast-status
+        - holdfast-binding
+        - holdfast-server
+        - holdfast-sentinel
     - apiGroups:
         - ""
       resources:
-        - pods
+        - serviceaccounts
+      verbs:
+        - list
+    - apiGroups:
+        - ""
+      resources:
+        - services
+      verbs:
+        - list
+    - apiGroups:
+        - apps
+      resources:
+        - deployments
       verbs:
         - list
     - apiGroups:
@@ -620,6 +660,44 @@
       verbs:
         - list
     - apiGroups:
+        - networking.k8s.io
+      resources:
+        - networkpolicies
+      verbs:
+        - list
+    - apiGroups:
+        - policy
+      resources:
+        - poddisruptionbudgets
+      verbs:
+        - list
+    - apiGroups:
+        - rbac.authorization.k8s.io
+      resources:
+        - rolebindings
+      verbs:
+        - list
+    - apiGroups:
+        - rbac.authorization.k8s.io
+      resources:
+        - roles
+      verbs:
+        - list
+    - apiGroups:
+        - ""
+      resources:
+        - pods
+      verbs:
+        - list
+    - apiGroups:
+        - ""
+      resources:
+        - configmaps
+      verbs:
+        - patch
+      resourceNames:
+        - holdfast-status
+    - apiGroups:
         - apps
       resources:
         - statefulsets/scale
@@ -628,6 +706,14 @@
       resourceNames:
         - holdfast
         - holdfast-sentinel
+    - apiGroups:
+        - apps
+      resources:
+        - deployments/scale
+      verbs:
+        - patch
+      resourceNames:
+        - holdfast-proxy
     - apiGroups:
         - ""
       resources:
@@ -818,6 +904,30 @@
     - kind: ServiceAccount
       name: holdfast
       namespace: default
+- apiVersion: v1
+  kind: Service
+  metadata:
+    name: holdfast-manager
+    namespace: default
+    labels:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/version: 0.8.0
+      app.kubernetes.io/managed-by: Helm
+      helm.sh/chart: holdfast-0.8.0
+      app.kubernetes.io/component: manager
+      holdfast.io/metrics: yes
+  spec:
+    clusterIP: None
+    publishNotReadyAddresses: true
+    selector:
+      app.kubernetes.io/name: holdfast
+      app.kubernetes.io/instance: holdfast
+      app.kubernetes.io/component: manager
+    ports:
+      - name: manager-control
+        port: 9379
+        targetPort: manager-control
 - apiVersion: v1
   kind: Service
   metadata:
@@ -1107,26 +1217,26 @@
               - name: HOLDFAST_ROSTER
                 value: holdfast-members
             ports:
-              - name: probes
+              - name: manager-control
                 containerPort: 9379
             livenessProbe:
               httpGet:
                 path: /healthz
-                port: probes
+                port: manager-control
               periodSeconds: 10
               timeoutSeconds: 5
               failureThreshold: 6
             readinessProbe:
               httpGet:
                 path: /readyz
-                port: probes
+                port: manager-control
               periodSeconds: 2
               timeoutSeconds: 5
               failureThreshold: 1
             startupProbe:
               httpGet:
                 path: /healthz
-                port: probes
+                port: manager-control
               periodSeconds: 1
               timeoutSeconds: 5
               failureThreshold: 300
@@ -1188,7 +1298,7 @@
     strategy:
       rollingUpdate:
         maxSurge: 1
-        maxUnavailable: 0
+        maxUnavailable: 1
     selector:
       matchLabels:
         app.kubernetes.io/name: holdfast
@@ -1356,7 +1466,7 @@
                 port: proxy-control
               periodSeconds: 1
               timeoutSeconds: 5
-              failureThreshold: 300
+              failureThreshold: 86400
             lifecycle:
               preStop:
                 exec:
