@@ -1,6 +1,7 @@
 /* A release of a namespace's administrator, whose objects people delete, scale and edit. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { chartDirectory } from '../support/kubernetes/manifest.ts'
 import { countDuring } from './counter.ts'
 import { get, run, until } from './kubernetes.ts'
 import { useRelease } from './release.ts'
@@ -52,13 +53,15 @@ test('an application that takes the binding by envFrom starts with the URL', asy
   expect(await until('it has run', () => release.kubectl('logs shop'))).toBe('OK\n')
 })
 
-test('that administrator may also install a cluster', async () => {
-  const { values } = release
-  release.values = { cluster: { enabled: true, shards: 4 }, fullnameOverride: 'other' }
-  const roles = (await release.manifests()).split(/^---$/m).filter(text => /^kind: Role$/m.test(text))
-  release.values = values
-  expect(await release.kubectl('create --as=shop --dry-run=server -f -', roles.join('---'))).toContain(
-    'other-manager',
+test('that administrator may also install a cluster, whose uninstallation leaves no shard', async () => {
+  const cluster = ['--set=cluster.enabled=true,cluster.shards=4', '--set=image.pullPolicy=Never']
+  const helm = (...words: string[]) => run('helm', [...words, '-n', namespace, AS_ADMIN])
+  await helm('install', 'other', chartDirectory, ...cluster)
+  await helm('uninstall', 'other')
+  await until(
+    'it is gone',
+    () => release.kubectl('get statefulsets,pods -o name'),
+    text => !text.includes('other'),
   )
 })
 

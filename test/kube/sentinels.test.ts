@@ -49,9 +49,9 @@ test('a pod may read endpoints and the state; only a server may also label and r
       .sort()
   }
   const reads = 'endpointslices.discovery.k8s.io: list,watch'
-  expect(await rightsOf('holdfast-sentinel')).toEqual([reads, 'secrets: list,watch'])
+  expect(await rightsOf('holdfast-sentinel')).toEqual(['configmaps: get', reads, 'secrets: list,watch'])
   expect(await rightsOf('holdfast')).toEqual([
-    'configmaps: list,patch,watch',
+    'configmaps: get,list,patch,watch',
     reads,
     'pods: delete,get,patch',
     'secrets: list,patch,watch',

@@ -50,7 +50,7 @@ type Log = (text: string) => void
 export class ShardKeeper {
   /** What is left to do, or what that waits for; null if nothing. */
   pending: string | null = 'The manager is starting.'
-  /** The size that the values give each StatefulSet, while the manager has scaled it above that. */
+  /** The size that the values give each StatefulSet. Another one is not going to last. */
   wantedSizes: Readonly<Record<string, number>> = {}
   private readonly env: NodeJS.ProcessEnv
   private readonly log: Log
@@ -130,7 +130,11 @@ export class ShardKeeper {
           'Set cluster.enabled to false again, and install the cluster as a second release.',
       )
     }
-    if (shards === this.shards) return sets.map(set => ({ ...set, voters: this.wantedSizes[set.name] }))
+    const asWanted = (set: ShardSet): ShardSet => {
+      const voters = this.wantedSizes[set.name]
+      return { ...set, size: Math.max(set.size, voters ?? 0), voters }
+    }
+    if (shards === this.shards) return sets.map(asWanted)
     throw new Mistake(`This manager is for ${this.shards} shards, the StatefulSets for ${shards ?? 'none'}.`)
   }
 

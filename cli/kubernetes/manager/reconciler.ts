@@ -42,7 +42,7 @@ export class Reconciler {
   pending: string | null = 'The manager is starting.'
   /** Whether the environment has the logins of the release. */
   hasState = false
-  /** The sizes in the values while the servers are scaled above them; else none. */
+  /** The sizes of the servers' StatefulSets in the values. */
   wantedSizes: Wish['servers'] = {}
   /** The changes that it cannot carry out. */
   findings: readonly Finding[] = []
@@ -121,7 +121,7 @@ export class Reconciler {
     this.heardAt = null
     putInForce(this.env, state)
     this.hasState = true
-    this.wantedSizes = state.isScaledUp ? wish.servers : {}
+    this.wantedSizes = wish.servers
     const wanted = await this.sources.read(wish, state)
     this.sight = { wish, workloads, state }
     const isBound = await this.secrets.bind(wish, state, isComplete(state, workloads))

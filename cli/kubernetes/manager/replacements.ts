@@ -57,9 +57,7 @@ export class Replacements {
       const isLeft = present === 0 || (isAutoscaled && kind === 'deployment')
       if (!this.wrong.has(name, size !== present && !isLeft, isScaledUp ? 0 : WRONG_SIZE_MS)) continue
       await this.scale({ name, kind }, size)
-      const byValues = state.isScaledUp
-        ? ''
-        : `: it had ${present} pods, and only the chart's values change that`
+      const byValues = state.isScaledUp ? '' : ` from ${present}, as the chart's values say`
       const why =
         size > wanted
           ? `, because its sync set of ${voters} would lose its majority with ${wanted}`

@@ -193,10 +193,10 @@ spec:
 {{- if $shard }}
 ---
 {{- end }}
-{{- if ge (atoi $shard) (include "holdfast.shardsMin" $ | atoi) }}
+{{- if and (include "holdfast.seesCluster" $) (ge (atoi $shard) (include "holdfast.shardsMin" $ | atoi)) }}
 # Upgrades and rollbacks obey the resource policy of the live object. An uninstallation does not look into a list.
-apiVersion: apps/v1
-kind: StatefulSetList
+apiVersion: v1
+kind: List
 items:
   - {{ $object | indent 4 | trim }}
 {{- else }}

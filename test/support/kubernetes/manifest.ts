@@ -99,7 +99,7 @@ export function parseManifest(text: string): Manifest {
       if (document.errors.length > 0) throw document.errors[0]
       return document.toJS() as KubernetesObject | null
     })
-    .flatMap(object => (object?.kind.endsWith('List') ? (object.items as Manifest) : (object ?? [])))
+    .flatMap(object => (object?.kind === 'List' ? (object.items as Manifest) : (object ?? [])))
 }
 
 /** Values as an argument. */
