@@ -12,7 +12,11 @@ export const REPLACEMENT_MS = 180_000
 /** The sentinels may see a pod this long after Kubernetes. */
 const NOTICED_MS = 20_000
 
+/** Between pods that have new values and those that are yet to be replaced. */
+const OF_AN_UPDATE: readonly string[] = ['backup-differs', 'quorums-differ']
+
 const OF_A_RESTART: readonly string[] = [
+  ...OF_AN_UPDATE,
   ...DOWN,
   ...RECOVERY,
   ...['host-down', 'shutting-down', 'link-down', 'lag', 'replica-suspected', 'sentinel-cut-off'],
@@ -31,6 +35,7 @@ export function isPlanned({ at: time, condition }: JournalEntry, lives: readonly
     const until = readyAt === null ? Number.POSITIVE_INFINITY : readyAt + NOTICED_MS
     return !hasCrashed && Math.abs(at - createdAt) < REPLACEMENT_MS && at < until
   }
+  if (OF_AN_UPDATE.includes(condition!.code)) return lives.some(isReplaced)
   return (condition!.processes ?? [condition!.address]).map(hostOf).every(host => {
     const named = lives.filter(({ name, ip }) => host === ip || host.split('.')[0] === name)
     return (named.length > 0 ? named : lives).some(isReplaced)

@@ -117,6 +117,7 @@ test.each([
   ['a replaced pod that is back', {}, true, []],
   ['a replaced pod that stays away', {}, false, ['ReplicaDown']],
   ['a pod that has crashed', { hasCrashed: true }, true, ['ReplicaDown', 'ReplicaDownEnded']],
+  ['backups that differ in an update', { readyAt: 0, code: 'backup-differs' }, true, []],
   ['a pod that was ready before', { readyAt: 0 }, true, ['ReplicaDown', 'ReplicaDownEnded']],
 ])('the alarm of %s gives the events %j', async (_, more, ends, reasons) => {
   const events = new Events(apiWith(), 'shop', 'r-manager', () => {})
@@ -124,7 +125,7 @@ test.each([
     { name: 'r-1', component: 'server', createdAt: Date.now(), readyAt: null, endsBy: null, ...more },
     { name: 'r-2', component: 'server', endsBy: Date.now() + 30_000 },
   ]
-  const condition = { code: 'replica-down', address: 'r-1.r-data:6379', state: 'began' }
+  const condition = { code: more.code ?? 'replica-down', address: 'r-1.r-data:6379', state: 'began' }
   const began = { id: 'a', at: new Date().toISOString(), severity: 'warning', text: '', condition }
   const end = {
     ...began,
