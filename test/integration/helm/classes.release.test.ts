@@ -39,7 +39,8 @@ function goalOf(objects: Manifest) {
   const { modes, sharing, usesProxy, controlToken, busSecret, hasTls, certificate } = stateIn(objects)!
   const { auth, servers, growing } = wishIn(objects)!
   const password = textsOf(objects, auth!.secret)![auth!.passwordKey]
-  return {
+  const { encryptsLinks } = stateIn(objects)!
+  return [
     modes,
     sharing,
     usesProxy,
@@ -47,10 +48,11 @@ function goalOf(objects: Manifest) {
     busSecret,
     hasTls,
     certificate,
+    encryptsLinks,
     password,
     servers,
     growing,
-  }
+  ]
 }
 
 describe.each([...Map.groupBy(CHANGES, ({ from }) => from)])('in a release with %j', (from, changes) => {
