@@ -50,7 +50,7 @@ type Log = (text: string) => void
 export class ShardKeeper {
   /** What is left to do, or what that waits for; null if nothing. */
   pending: string | null = 'The manager is starting.'
-  /** The size that the values give each StatefulSet, while the manager has scaled it above that. */
+  /** The size that the values give each StatefulSet. Another one is not going to last. */
   wantedSizes: Readonly<Record<string, number>> = {}
   private readonly env: NodeJS.ProcessEnv
   private readonly log: Log
@@ -93,7 +93,7 @@ export class ShardKeeper {
     const inventory = await this.ask(sets)
     await this.spreadSecret(inventory)
     const { mark } = await this.roster.read()
-    const next = nextStep(inventory, sets, this.shards)
+    const next = nextStep(inventory, sets, this.shards, mark === 'unset')
     const step = mark === 'set' ? withoutLoss(next, this.roster.remedy) : next
     const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
     switch (step.kind) {
@@ -109,9 +109,6 @@ export class ShardKeeper {
         this.pending = step.why
         for (const repair of repairs) await this.repair(repair)
         return repairs.length > 0 ? PAUSE_MS.working : this.wait(step.why)
-      case 'keep':
-        for (const set of step.sets) await this.sets.keep(set)
-        return 0
       case 'delete':
         // The release may have changed while the pods were asked.
         await this.currentSets()
@@ -133,7 +130,11 @@ export class ShardKeeper {
           'Set cluster.enabled to false again, and install the cluster as a second release.',
       )
     }
-    if (shards === this.shards) return sets.map(set => ({ ...set, voters: this.wantedSizes[set.name] }))
+    const asWanted = (set: ShardSet): ShardSet => {
+      const voters = this.wantedSizes[set.name]
+      return { ...set, size: Math.max(set.size, voters ?? 0), voters }
+    }
+    if (shards === this.shards) return sets.map(asWanted)
     throw new Mistake(`This manager is for ${this.shards} shards, the StatefulSets for ${shards ?? 'none'}.`)
   }
 

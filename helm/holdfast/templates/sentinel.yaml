@@ -8,11 +8,9 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "component" "sentinel") }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-sentinels
-  replicas: {{ $sentinel.replicas }}
+  {{ include "holdfast.replicas" (dict "root" . "kind" "StatefulSet" "name" (printf "%s-sentinel" (include "holdfast.fullname" .)) "count" $sentinel.replicas) }}
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: RollingUpdate
-  minReadySeconds: {{ int $sentinel.minReadySeconds }}
+  {{- include "holdfast.updateStrategy" "RollingUpdate" | nindent 2 }}
   {{- if $sentinel.persistence.enabled }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
@@ -122,9 +120,6 @@ spec:
           app.kubernetes.io/component: sentinel
       spec:
         accessModes: [ReadWriteOnce]
-        {{- include "holdfast.storageClass" $sentinel.persistence.storageClass | trim | nindent 8 | trimSuffix "\n        " }}
-        resources:
-          requests:
-            storage: {{ $sentinel.persistence.size }}
+        {{- include "holdfast.claim" (dict "root" . "component" "sentinel" "name" (printf "%s-sentinel" (include "holdfast.fullname" .))) | nindent 8 }}
   {{- end }}
 {{- end }}

@@ -1,13 +1,11 @@
+{{- /* A StatefulSet of servers; takes the root, the shard, the checksum and the resources. */ -}}
+{{- define "holdfast.serverObject" -}}
+{{- $shard := .shard }}
+{{- $checksum := .checksum }}
+{{- $resources := .resources }}
+{{- with .root }}
 {{- $server := .Values.server }}
-{{- $checksum := include "holdfast.serverChecksum" . }}
-{{- include "holdfast.guardMajority" (dict "root" . "checksum" $checksum) }}
-{{- $resources := include "holdfast.serverResources" . }}
-{{- range $shard := include "holdfast.shards" . | fromJsonArray }}
-{{- with $ }}
-{{- $part := dict "root" . "part" $server "component" "server" "shard" $shard }}
-{{- if $shard }}
----
-{{- end }}
+{{- $part := dict "root" . "part" $server "component" "server" "shard" $shard -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -15,15 +13,11 @@ metadata:
   {{- include "holdfast.metadata" (dict "root" . "component" "server" "shard" $shard "own" (include "holdfast.shardAnnotations" $part | fromJson)) }}
 spec:
   serviceName: {{ include "holdfast.fullname" . }}-data
-  replicas: {{ $server.replicas }}
+  {{ include "holdfast.replicas" (dict "root" . "kind" "StatefulSet" "name" (include "holdfast.serverSet" $part) "count" $server.replicas) }}
   # All start at once: the sentinels or the cluster say which is the primary. Updates go one by one all the same.
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: {{ $server.updateStrategy }}
-  {{- if not $shard }}
-  minReadySeconds: {{ int $server.minReadySeconds }}
-  {{- end }}
-  {{- if (include "holdfast.hasVolumes" $) }}
+  {{- include "holdfast.updateStrategy" $server.updateStrategy | nindent 2 }}
+  {{- if (include "holdfast.hasVolumes" .) }}
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ $server.persistence.whenDeleted }}
     whenScaled: {{ $server.persistence.whenScaled }}
@@ -50,9 +44,11 @@ spec:
           command: [node, /app/kubernetes/main.js, {{ if $shard }}cluster-node{{ else }}server{{ end }}]
           {{- include "holdfast.container" $part | nindent 10 }}
             {{- include "holdfast.nodeEnvironment" . | nindent 12 }}
-            {{- with include "holdfast.limit" . | int64 }}
+            {{- if include "holdfast.limit" . | int64 }}
+            # An autoscaler may give the pod another limit than this manifest has.
             - name: HOLDFAST_MEMORY_LIMIT
-              value: {{ quote . }}
+              valueFrom:
+                resourceFieldRef: {resource: limits.memory, divisor: "1"}
             {{- end }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
@@ -167,11 +163,11 @@ spec:
         {{- include "holdfast.followVolumes" . | trim | nindent 8 }}
         {{- end }}
         {{- include "holdfast.yaml" $server.extraVolumes | nindent 8 }}
-        {{- if not (include "holdfast.hasVolumes" $) }}
+        {{- if not (include "holdfast.hasVolumes" .) }}
         - name: data
           emptyDir: {}
         {{- end }}
-  {{- if (include "holdfast.hasVolumes" $) }}
+  {{- if (include "holdfast.hasVolumes" .) }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -185,10 +181,25 @@ spec:
       spec:
         accessModes:
           {{- toYaml $server.persistence.accessModes | nindent 10 }}
-        {{- include "holdfast.storageClass" $server.persistence.storageClass | trim | nindent 8 | trimSuffix "\n        " }}
-        resources:
-          requests:
-            storage: {{ $server.persistence.size }}
+        {{- include "holdfast.claim" (dict "root" . "component" "server" "name" (include "holdfast.serverSet" $part)) | nindent 8 }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{- $shared := dict "root" . "checksum" (include "holdfast.serverChecksum" .) "resources" (include "holdfast.serverResources" .) }}
+{{- include "holdfast.guardMajority" $shared }}
+{{- range $shard := include "holdfast.shards" . | fromJsonArray }}
+{{- $object := set $shared "shard" $shard | include "holdfast.serverObject" }}
+{{- if $shard }}
+---
+{{- end }}
+{{- if and (include "holdfast.seesCluster" $) (ge (atoi $shard) (include "holdfast.shardsMin" $ | atoi)) }}
+# Upgrades and rollbacks obey the resource policy of the live object. An uninstallation does not look into a list.
+apiVersion: v1
+kind: List
+items:
+  - {{ $object | indent 4 | trim }}
+{{- else }}
+{{ $object }}
 {{- end }}
 {{- end }}

@@ -216,6 +216,18 @@ describe('helm', () => {
     ]
     const open = references(manifest).filter(id => !ids.includes(id) && !outside.includes(id.split(' ')[1]))
     expect(open).toEqual([])
+    const wish = JSON.parse(manifest.find(({ data }) => data?.wish)!.data.wish)
+    const watched = Object.entries(wish.objects).flatMap(([path, names]) =>
+      names.map(name => `${path} ${name}`),
+    )
+    const needed = manifest
+      .filter(({ kind, apiVersion }) => kind !== 'Secret' && !apiVersion.startsWith('monitoring'))
+      .filter(({ metadata }) => !/-(dashboard-.*|one|two)$/.test(metadata.name))
+      .map(({ kind, apiVersion, metadata }) => {
+        const plural = `${kind.toLowerCase().replace(/y$/, 'ie')}s`
+        return `${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${plural} ${metadata.name}`
+      })
+    expect(watched.sort()).toEqual(needed.sort())
   })
 
   test.each(readdirSync(join(chartDirectory, 'sizes')))('the size %s renders', size => {
@@ -225,10 +237,22 @@ describe('helm', () => {
     expect(config.includes('io-threads 3')).toBe(size === 'large.yaml')
   })
 
-  test('an update waits longer than names are cached, so that a majority of sentinels stays reachable', () => {
-    for (const { kind, spec } of render(knownSecrets)) {
-      if (kind === 'StatefulSet') expect(spec).toMatchObject({ minReadySeconds: 35 })
-    }
+  test('no StatefulSet has a setting by which Kubernetes 1.37 deletes pods together, or for ever', () => {
+    const sets = render({ 'server.updateStrategy': 'OnDelete' }).filter(({ kind }) => kind === 'StatefulSet')
+    expect(sets.map(({ spec }) => [spec.minReadySeconds, spec.updateStrategy])).toEqual([
+      [undefined, { type: 'RollingUpdate', rollingUpdate: { partition: 0 } }],
+      [undefined, { type: 'OnDelete' }],
+    ])
+  })
+
+  test.each([
+    ['1.30.3', false],
+    ['1.31.0', true],
+  ])('for Kubernetes %s, an affinity has matchLabelKeys: %s', (version, isKept) => {
+    const [{ spec }] = render({}, `--kube-version=${version}`, '-s=templates/proxy.yaml').filter(
+      ({ kind }) => kind === 'Deployment',
+    )
+    expect(JSON.stringify(spec.template.spec.affinity).includes('matchLabelKeys')).toBe(isKept)
   })
 
   test('the pods of hooks run where sentinels do, and that of an upgrade waits for no Secret', async () => {
@@ -372,23 +396,41 @@ test('every dashboard is a ConfigMap, every rule is in the PrometheusRule', () =
   expect(configMaps).toHaveLength(boards.length)
   for (const { data } of configMaps) {
     const [[name, text]] = Object.entries(data as Record<string, string>) as [[string, string]]
-    expect(JSON.parse(text)).toEqual(JSON.parse(made.get(`dashboards/${name}`)!))
+    expect(JSON.parse(text)).toEqual(JSON.parse(made.get(`dashboards/${/^holdfast-(.*)/.exec(name)![1]}`)!))
   }
   expect(manifest.some(({ kind }) => kind === 'PrometheusRule')).toBe(true)
 })
 
-test('the chart can be a part of another, on a condition', () => {
+test('the chart can be a part of another, under an alias and with its global values', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-chart-'))
   const about = { apiVersion: 'v2', name: 'shop', version: '1.0.0' }
-  const dependencies = [{ name: 'holdfast', version: '*', condition: 'holdfast.enabled' }]
+  const dependencies = [
+    { name: 'holdfast', version: '*', alias: 'pageCache', condition: 'pageCache.enabled' },
+  ]
   writeFileSync(join(directory, 'Chart.yaml'), stringify({ ...about, dependencies }))
-  const values = { global: { region: 'north' }, holdfast: { enabled: true, server: { replicas: 2 } } }
-  writeFileSync(join(directory, 'values.yaml'), stringify(values))
+  const global = {
+    region: 'north',
+    imageRegistry: 'mirror.example:5000',
+    imagePullSecrets: ['one', { name: 'two' }],
+    storageClass: 'fast',
+  }
+  const pageCache = {
+    enabled: true,
+    image: { repository: 'registry.example/data/holdfast', tag: 'x', pullSecrets: ['two', 'three'] },
+    sentinel: { persistence: { storageClass: 'slow' } },
+  }
+  writeFileSync(join(directory, 'values.yaml'), stringify({ global, pageCache }))
   cpSync(chartDirectory, join(directory, 'charts/holdfast'), { recursive: true })
   const { code, text } = helm('template', 'shop', directory)
   rmSync(directory, { recursive: true })
   expect([code, code === 0 ? '' : text]).toEqual([0, ''])
-  expect(find(parseManifest(text), 'StatefulSet', 'shop-holdfast').spec).toMatchObject({ replicas: 2 })
+  const specOf = (name: string) => find(parseManifest(text), 'StatefulSet', name).spec
+  expect(specOf('shop-pagecache').template.spec).toMatchObject({
+    imagePullSecrets: [{ name: 'one' }, { name: 'two' }, { name: 'three' }],
+    containers: [{ image: 'mirror.example:5000/data/holdfast:x' }],
+  })
+  const classOf = (name: string) => specOf(name).volumeClaimTemplates[0].spec.storageClassName
+  expect(['shop-pagecache', 'shop-pagecache-sentinel'].map(classOf)).toEqual(['fast', 'slow'])
 })
 
 test('the chart packs', () => {

@@ -23,7 +23,7 @@ const shards = [0, 1, 2, 3].map(number => `holdfast-shard-${number}`)
 test('there are shards and a manager, and nothing of the sentinels', () => {
   expect(namesOf('StatefulSet')).toEqual(shards)
   expect(namesOf('Deployment')).toEqual(['holdfast-manager'])
-  expect(namesOf('Service')).toEqual(['holdfast-data', 'holdfast-cluster'])
+  expect(namesOf('Service')).toEqual(['holdfast-manager', 'holdfast-data', 'holdfast-cluster'])
   expect(namesOf('ConfigMap')).toContain('holdfast-dashboard-cluster')
   // kubectl apply runs hooks as plain pods, so it gets none.
   expect(namesOf('Pod')).toEqual([])
@@ -31,7 +31,7 @@ test('there are shards and a manager, and nothing of the sentinels', () => {
   expect(binding(manifest)).toMatchObject({ host, 'cluster.nodes': `${host}:6379` })
   expect(binding(manifest)).not.toHaveProperty('sentinels')
   expect(find(manifest, 'ServiceMonitor', 'holdfast').spec).toMatchObject({
-    endpoints: [{ tlsConfig: { serverName: host } }],
+    endpoints: [{ tlsConfig: { serverName: host } }, { port: 'manager-control' }],
   })
 })
 
@@ -71,9 +71,10 @@ test('only nodes reach the bus, and they and the manager reach the Kubernetes AP
   expect(rulesWith('holdfast-manager', 'egress', 6379)).toHaveLength(1)
 })
 
-test('Argo CD prunes no shard that may be removed, and an uninstallation leaves none', () => {
+test('neither helm nor Argo CD prunes a shard that may be removed', () => {
   expect(find(manifest, 'StatefulSet', shards[3]!).metadata.annotations).toEqual({
     'argocd.argoproj.io/sync-options': 'Prune=false',
+    'helm.sh/resource-policy': 'keep',
   })
 })
 
