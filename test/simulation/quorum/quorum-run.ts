@@ -265,7 +265,10 @@ export abstract class QuorumRun<Plan extends QuorumPlan = QuorumPlan> extends Ap
   protected abstract illness(): string | null
 
   protected silenceSince(moment: number): string | null {
-    return (this.history.latest?.invokedAt ?? -1) >= moment ? null : 'no write is acknowledged'
+    const { isPromised, latest, operations } = this.history
+    // The promise never begins while a removed server runs that may have missed the change of mode.
+    const write = isPromised ? latest : operations.findLast(({ outcome }) => outcome === 'acknowledged')
+    return (write?.invokedAt ?? -1) >= moment ? null : 'no write is acknowledged'
   }
 
   private noticeElection(actions: readonly Action[]): void {
