@@ -74,6 +74,11 @@ export async function found(op: Operation, founding: Founding): Promise<Deployme
       return planOf(op, now, founding, id)
     }
     if (isConfirmed(now.acting)) return { steps: [], result: now.record!, settle: () => finish(op, now) }
+    if (founding.acceptLoss && !founding.isUnattended && lacksVoters(now, record))
+      throw new Refusal(
+        'the deployment is founded, but most of its voters have lost their disks; ' +
+          'to go on with the data that is left, run "holdfast failover --accept-loss"',
+      )
     const lack = isOurs || isUnused(now, record) ? lackOfPrimary(now) : null
     return { steps: [], result: record, settle: () => lack }
   }
@@ -97,6 +102,13 @@ function isAbandoned(now: Shard, record: DeploymentRecord): boolean {
     voters.every(voter => memberAt(now, voter).info?.isLoading === false) &&
     voters.some(voter => memberAt(now, voter).memberId !== voter.id)
   )
+}
+
+/** The primary waits in vain for a sync set under a record that has been used. */
+function lacksVoters(now: Shard, record: DeploymentRecord): boolean {
+  const voters = votersOf(record)
+  const lost = voters.filter(voter => ![undefined, voter.id].includes(memberAt(now, voter).memberId))
+  return now.acting?.info?.quorum?.state === 'forming' && 2 * lost.length >= voters.length
 }
 
 /** The record has come with a file, and the servers cannot serve under it. */
