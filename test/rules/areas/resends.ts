@@ -57,6 +57,11 @@ export const rules: Rule[] = [
     'if (!isCurrent)',
     '',
   ]),
+  rule('another proxy is asked about a young write', 'before the primary notices', /the reply/, [
+    FLIGHT,
+    'doubts.asksOther(fingerprint, proxy, this.openedAt)',
+    'false',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',
@@ -154,7 +159,7 @@ export const rules: Rule[] = [
     'a request that equals a write in doubt waits for the word of that proxy',
     'primary later',
     /the reply/,
-    [FLIGHT, 'doubts.holds(this.fingerprints.of(entry, args), this.client.lastInteraction)', 'false'],
+    [FLIGHT, 'doubts.holds(fingerprint, this.client.lastInteraction)', 'false'],
   ),
   rule(
     'a proxy tells a new primary of the sessions that have just ended',

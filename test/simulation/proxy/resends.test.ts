@@ -262,6 +262,22 @@ test.each(['dies with the primary', 'is cut off', 'is killed'])(
   },
 )
 
+test('an equal write waits a moment for a live proxy, and is refused if that has ended before the primary notices', () => {
+  const it = start()
+  const { proxy, servers, world } = it
+  const other = { ...it, proxy: secondProxy(it) }
+  const first = connect(it, 'INCR n')
+  world.run(2)
+  const sentAt = world.time.now
+  expect(connect(other).ask('INCR n')).toBe(':2')
+  expect(world.time.now - sentAt, 'the simulated ms').toBeLessThan(50)
+  world.run(400)
+  it.unheard(first, 'INCR n')
+  world.network.cut(proxy.host, servers[0].host)
+  proxy.kill()
+  expect(connect(other).ask('INCR n'), 'the reply').toEqual(NOT_AGAIN)
+})
+
 test('a write stays in doubt at a primary that has it from a full sync', () => {
   const it = start()
   const { deployment, proxy, servers, world } = it

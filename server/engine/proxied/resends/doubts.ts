@@ -14,6 +14,8 @@ const AWAITED_MS = 800
 /** No client resends later. A connection that was cut off stays open for much longer. */
 const QUIET_MAX_MS = 60_000
 const REVIEW_MS = 100
+/** So many of the latest writes are known before a review has seen them. */
+const RECENT = 256
 
 /** The connection of a session. */
 export interface Witness {
@@ -21,6 +23,7 @@ export interface Witness {
   owesMs(number: number): number
   /** Its replies wait for a quorum, or for the disk. */
   readonly awaitsCommit: boolean
+  askForAck(number: number): void
 }
 
 export class Doubts {
@@ -30,6 +33,11 @@ export class Doubts {
   private sessions = new Map<number, Set<string>>()
   /** When a request first waited for each. */
   private awaitedAt = new Map<string, number>()
+  /** A ring of the latest writes, with the IDs of their sessions and the names of their proxies. */
+  private readonly recent = new Int32Array(RECENT)
+  private readonly recentIds: string[] = new Array(RECENT).fill('')
+  private readonly recentProxies: string[] = new Array(RECENT).fill('')
+  private recentAt = 0
   private reviewedAt = Number.NEGATIVE_INFINITY
 
   constructor(server: Server, open: ReadonlyMap<string, Witness>) {
@@ -66,6 +74,32 @@ export class Doubts {
         ? this.owedMs(id) >= QUIET_MS + now - sentAt
         : steadyNow - this.awaitedAt.getOrInsert(id, steadyNow) < AWAITED_MS,
     )
+  }
+
+  note(fingerprint: number, id: string, proxy: string): void {
+    const at = (this.recentAt = (this.recentAt + 1) % RECENT)
+    this.recent[at] = fingerprint
+    this.recentIds[at] = id
+    this.recentProxies[at] = proxy
+  }
+
+  /**
+   * A client can notice the end of its proxy before we do, and resend at once. So if an equal write through
+   * another proxy is older than this connection, and too young for a doubt, that proxy is asked.
+   */
+  asksOther(fingerprint: number, proxy: string, openedAt: number): boolean {
+    const { keyspace, sessionTable } = this.server
+    let asks = false
+    for (let at = -1; fingerprint !== 0 && (at = this.recent.indexOf(fingerprint, at + 1)) >= 0;) {
+      const id = this.recentIds[at]!
+      if (this.recentProxies[at] === proxy || !this.open.has(id)) continue
+      const entry = sessionTable.entries.get(id)
+      const owedMs = entry?.fingerprints.includes(fingerprint) ? this.owedMs(id) : 0
+      if (owedMs === 0 || owedMs < keyspace.state.now - openedAt || owedMs > QUIET_MS + REVIEW_MS) continue
+      this.open.get(id)!.askForAck(entry!.last)
+      asks = true
+    }
+    return asks
   }
 
   /** Ends the doubt about one write. Returns how many its session has left, or null if there was none. */

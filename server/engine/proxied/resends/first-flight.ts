@@ -35,10 +35,12 @@ export class FirstFlight {
   }
 
   /** Whether the request has to wait until a proxy has said what became of an equal one. */
-  mustWait(entry: CommandEntry, args: Args): boolean {
+  mustWait(entry: CommandEntry, args: Args, proxy: string): boolean {
     const { doubts } = this.links
-    if (!doubts.exist || !this.mayBeResend(entry, args)) return false
-    return doubts.holds(this.fingerprints.of(entry, args), this.client.lastInteraction)
+    if ((!doubts.exist && this.openedAt === 0) || !this.mayBeResend(entry, args)) return false
+    const fingerprint = this.fingerprints.of(entry, args)
+    if (doubts.exist && doubts.holds(fingerprint, this.client.lastInteraction)) return true
+    return this.openedAt > 0 && doubts.asksOther(fingerprint, proxy, this.openedAt)
   }
 
   /** The request is about to run. Returns true if it has got its reply instead. */
