@@ -260,3 +260,17 @@ test('servers and sentinels that are adopted keep the journal without a restart'
   const knows = kept => kept?.journal.entries.some(({ text }) => text.includes('shop'))
   expect(journals.map(knows)).toEqual(Array(6).fill(true))
 })
+
+test('a founding names the remedy if most voters have lost their disks before the first sync set', async () => {
+  const it = await Estate.founded('no')
+  for (const n of [2, 3]) it.servers.get(n).kill()
+  const first = it.servers.get(1)
+  first.kill()
+  first.disk.install('/etc/holdfast.conf', 'protected-mode no\nappendonly yes\nquorum-writes receipt\ndeployment-id one\n')
+  first.boot()
+  for (const n of [2, 3]) it.startServer(n, 1, 'one', 'receipt')
+  it.world.run(3000)
+  await expect(it.found({ acceptLoss: true })).rejects.toThrow('failover --accept-loss')
+  expect(await it.holdfast('failover --accept-loss')).toMatchObject({ code: 0 })
+  expect(it.ask(it.primary(), 'SET k v')).toBe('+OK')
+})
