@@ -109,7 +109,7 @@ class ServedTrunk implements ConnectionEvents {
    * After a silence, which may have been this server's own pause, the trunk is read to its end before
    * anything runs. A request whose client has given up meanwhile is followed by its cancellation.
    */
-  private gather(chunks: number, rounds: number): void {
+  private gather(chunks: number, rounds: number, hasEnded = false): void {
     const { gathered } = this
     const { turns } = this.exchange
     if (gathered === null) return
@@ -120,7 +120,7 @@ class ServedTrunk implements ConnectionEvents {
     const bytes = withView(Buffer.concat(gathered))
     this.gathered = null
     turns.receiveShared(this.origin, bytes, bytes.length, (chunk, n) => {
-      this.trunk.cancelAhead(chunk)
+      this.trunk.cancelAhead(chunk, hasEnded)
       this.deliver(chunk, n)
     })
   }
@@ -187,7 +187,7 @@ class ServedTrunk implements ConnectionEvents {
   }
 
   closed(): void {
-    this.gather(0, 0)
+    this.gather(0, 0, true)
     this.timer.cancel()
     this.trunk.closed(null)
     this.release()

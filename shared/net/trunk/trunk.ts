@@ -103,14 +103,20 @@ export class Trunk implements Carrier {
     this.arrived = 0
   }
 
-  /** Before `received`: ends the circuits that these bytes cancel, so that they get none of them. */
-  cancelAhead(bytes: Uint8Array): void {
+  /**
+   * Before `received`: ends the circuits that these bytes cancel, so that they get none of them.
+   * @param areLast the peer has gone, which cancels the circuits that it has not ended
+   */
+  cancelAhead(bytes: Uint8Array, areLast: boolean): void {
     const frames = Buffer.concat([this.head.subarray(0, this.headBytes), bytes.subarray(this.missing)])
+    const orphans = new Set(areLast ? this.circuits.keys() : [])
     for (let at = 0; at + HEAD_BYTES <= frames.length; at += HEAD_BYTES) {
-      const [kind, value] = [frames[at + 4], frames.readUIntBE(at + 5, 3)]
-      if (kind === Frame.close && value === CANCELS) this.circuits.get(frames.readInt32BE(at))?.cut(null)
+      const [id, kind, value] = [frames.readInt32BE(at), frames[at + 4], frames.readUIntBE(at + 5, 3)]
+      if (kind === Frame.close || kind === Frame.end) orphans.delete(id)
+      if (kind === Frame.close && value === CANCELS) this.circuits.get(id)?.cut(null)
       if (kind === Frame.data) at += value
     }
+    for (const id of orphans) this.circuits.get(id)?.cut(null)
   }
 
   /** A frame for an unknown circuit has crossed our `close`. */

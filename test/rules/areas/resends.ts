@@ -62,6 +62,11 @@ export const rules: Rule[] = [
     'doubts.asksOther(fingerprint, proxy, this.openedAt)',
     'false',
   ]),
+  rule('so is one whose proxy has died', 'whose proxy has died meanwhile', /the runs: expected 1/, [
+    'server/node/served-trunk.ts',
+    'this.gather(0, 0, true)',
+    'this.gather(0, 0)',
+  ]),
   rule('so does one of which that is unknown', 'whether it has been undone', /the reply/, [
     REMEDY,
     '?? true',
@@ -84,7 +89,7 @@ export const rules: Rule[] = [
   ]),
   rule('a request that has not run is cancelled', 'whose client has given up', /the runs: expected 1/, [
     'server/node/served-trunk.ts',
-    'this.trunk.cancelAhead(chunk)',
+    'this.trunk.cancelAhead(chunk, hasEnded)',
     '',
   ]),
   rule(

@@ -266,7 +266,10 @@ test('a founding names the remedy if most voters have lost their disks before th
   for (const n of [2, 3]) it.servers.get(n).kill()
   const first = it.servers.get(1)
   first.kill()
-  first.disk.install('/etc/holdfast.conf', 'protected-mode no\nappendonly yes\nquorum-writes receipt\ndeployment-id one\n')
+  first.disk.install(
+    '/etc/holdfast.conf',
+    'protected-mode no\nappendonly yes\nquorum-writes receipt\ndeployment-id one\n',
+  )
   first.boot()
   for (const n of [2, 3]) it.startServer(n, 1, 'one', 'receipt')
   it.world.run(3000)

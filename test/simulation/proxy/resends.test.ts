@@ -356,6 +356,18 @@ test('a primary that wakes runs no request whose client has given up', () => {
   expect(it.ask('INCRBY other 0')).toBe(':1')
 })
 
+test('a primary that wakes runs no request whose proxy has died meanwhile', () => {
+  const it = start()
+  const { proxy, servers, world } = it
+  const client = connect(it)
+  servers[0].pause(270)
+  client.send('INCR n')
+  world.run(50)
+  proxy.kill()
+  world.run(300)
+  expect(runs(it), 'the runs').toBe(0)
+})
+
 test('a reply does not cross the close of a client whose timeout has just ended', () => {
   const it = start()
   const { world } = it

@@ -277,6 +277,7 @@ export class Socket extends HoldingConnection implements Accepted {
   readonly destroy = (): void => {
     if (this.isClosed) return
     this.isClosed = true
+    this.closedAt = this.network.time.now
     this.ended = true
     this.events = null
     this.onDrained.length = 0
@@ -329,6 +330,7 @@ export class Socket extends HoldingConnection implements Accepted {
 
   /** Bytes wait in the receiver's kernel, so a row of long commands cannot keep overtaking them. */
   private metWork = false
+  private closedAt = Number.POSITIVE_INFINITY
   private readonly arriveAtOnce = (): void =>
     this.carrying || this.underWay === '' ? this.transmit() : this.arrive()
 
@@ -346,7 +348,9 @@ export class Socket extends HoldingConnection implements Accepted {
     if (this.underWay.length === 0) return this.unsent !== '' && this.life.alive ? undefined : peer.destroy()
     const { random, splitsPackets } = this.network
     const most = Math.min(this.underWay.length, this.network.window)
-    const n = splitsPackets && random.below(4) === 0 ? 1 + random.below(most) : most
+    // If their sender has died while they were held up, all its bytes and its end arrive together.
+    const isOldEnd = !this.life.alive && this.network.time.now - this.closedAt > RETRANSMIT_MS / 4
+    const n = splitsPackets && !isOldEnd && random.below(4) === 0 ? 1 + random.below(most) : most
     // The slice flattens the string. If latin1Write has to, and that collects garbage, V8 may abort.
     const { underWay } = this
     this.underWay = underWay.slice(n)
@@ -354,6 +358,7 @@ export class Socket extends HoldingConnection implements Accepted {
     this.network.carried(this.life.host, n)
     this.transmit()
     peer.events.data(READ_BUFFER, n)
+    if (isOldEnd && this.underWay === '' && !peer.paused && peer.life.alive) peer.destroy()
     if (this.onDrained.length === 0 || this.underWay.length > this.network.window) return
     for (const callback of this.onDrained.splice(0)) this.life.now(callback)
   }
