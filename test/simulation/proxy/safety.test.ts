@@ -94,7 +94,7 @@ test('a connection ends with its epoch', () => {
   world.runUntil(() => client.replies.length > 0)
   // No sentinel closes the connection, and no new attachment does.
   for (const sentinel of deployment.sentinels) sentinel.losePower()
-  it.proxy.kill()
+  it.proxy.pause(60_000)
   others.find(({ node }) => node.quorum.state === 'leader').losePower()
   world.run(1000)
   world.network.heal()
