@@ -121,7 +121,7 @@ export class Requests {
     return this.firstOwn === 0 || (this.multi || this.answered + 1) <= this.firstOwn
   }
 
-  /** Whether the name of the first one without a reply is. */
+  /** Whether the first one without a reply has its name in lower case. */
   get isLowerCase(): boolean {
     if (!this.areKept) return false
     const at = this.bytes.start + this.answeredAt - this.keptAt
