@@ -48,7 +48,7 @@ export function writeDirectly(socket: Socket, bytes: Buffer): void {
   if (written < bytes.length) socket.write(bytes.subarray(written))
 }
 
-class Connection {
+export class Connection {
   readonly socket: Socket
   readonly counter = new ReplyCounter()
   /** Copies of what arrives, while somebody wants them. */

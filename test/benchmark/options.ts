@@ -81,7 +81,7 @@ For every command (part sweep), which also takes --against:
   --sizes SIZES     some of ${Object.keys(sizes).join(',')}; small,large by default
   --profile         lists the functions in which our server spends each case
 For holdfast up beside Valkey behind HAProxy (part url), which also takes --against and --scale:
-  --url-rows NAMES  all, rows, or words of them: set,p16,rest
+  --url-rows NAMES  all, shapes, rows, or words of them: set,p16,rest
                     ${urlRows.join(' ')}
 The part turn counts instructions with valgrind, and takes --against and --profile.
 For the comparison (part throughput):

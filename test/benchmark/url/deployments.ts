@@ -74,8 +74,16 @@ export async function startUp(cli: string, ...flags: string[]): Promise<Deployme
   }
 }
 
-export async function startValkey(clients?: number, tls?: Certificates): Promise<Deployment> {
-  const { primary, replicas, sentinels } = await build('valkey-9.1', ['--appendonly', 'yes'], tls)
+/** The mode of quorum writes that is like Valkey's `appendfsync everysec`. */
+export const ON_RECEIPT = ['--quorum-writes', 'receipt']
+
+export async function startValkey(
+  clients?: number,
+  tls?: Certificates,
+  appendfsync = 'everysec',
+): Promise<Deployment> {
+  const directives = ['--appendonly', 'yes', '--appendfsync', appendfsync]
+  const { primary, replicas, sentinels } = await build('valkey-9.1', directives, tls)
   const port = await freePort()
   const config = [
     'listen bench',
@@ -112,7 +120,7 @@ export async function startWithTls(cli?: string): Promise<Deployment> {
   await using started = new AsyncDisposableStack()
   const tls = started.adopt(new Certificates(), each => each.remove())
   const deployment = started.use(
-    await (cli === undefined ? startValkey(undefined, tls) : startUp(cli, '--tls')),
+    await (cli === undefined ? startValkey(undefined, tls) : startUp(cli, '--tls', ...ON_RECEIPT)),
   )
   const [port, primaryPort] = [await freePort(), await freePort()]
   const tunnel = (from: number, to: number) =>

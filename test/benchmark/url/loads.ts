@@ -5,14 +5,16 @@ import { plain } from '../../support/reply.ts'
 import { familyCpuUs, pssBytes } from '../process-usage.ts'
 import { type Load, redisBenchmark } from '../redis-benchmark.ts'
 import { follow, type Schedule } from '../schedule.ts'
+import { Application } from './application.ts'
 import { type Deployment, kinds } from './deployments.ts'
 import { pace } from './pace.ts'
+import type { Shape as Operations } from './shapes.ts'
 
 /** By their names, with units. */
 export type Figures = Record<string, number>
 
 /** Runs the load for about so long, and returns its figures. */
-export type Round = (seconds: number) => Promise<Figures>
+export type Round = ((seconds: number) => Promise<Figures>) & Partial<Disposable>
 
 /** Prepares a deployment for the rounds of a row. */
 export type Row = (deployment: Deployment) => Promise<Round>
@@ -20,6 +22,9 @@ export type Row = (deployment: Deployment) => Promise<Round>
 /** Sends so many requests, and returns their rate. */
 type Send = (requests: number) => Promise<number>
 type Shape = Omit<Load, 'requests' | 'words'>
+
+const QUIET_MS = 30
+const QUIET_LOOKS_MAX = 100
 
 const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
 const byKind = ({ pids }: Deployment, read: (pid: number) => number) =>
@@ -42,6 +47,17 @@ async function demandSamePrimary({ primaryPort }: Deployment): Promise<void> {
   if (!role.startsWith('master')) throw new Error('the primary has changed')
 }
 
+/** Waits for the work that a load has left, such as a rewrite, so that it counts for that load. */
+async function untilQuiet(deployment: Deployment): Promise<void> {
+  const busyUs = () => sum(byKind(deployment, familyCpuUs))
+  for (let looks = 0, before = busyUs(); looks < QUIET_LOOKS_MAX; looks++) {
+    await sleep(QUIET_MS)
+    const now = busyUs()
+    if (now - before < (QUIET_MS * 1000) / 3) return
+    before = now
+  }
+}
+
 /** Each round takes its number of requests, a multiple of `least`, from the rate of the one before. */
 function saturating(deployment: Deployment, least: number, send: Send): Round {
   let rate = 0
@@ -49,6 +65,7 @@ function saturating(deployment: Deployment, least: number, send: Send): Round {
     const requests = least * Math.max(1, Math.round((rate * seconds) / least))
     const used = cpuMeter(deployment)
     rate = await send(requests)
+    await untilQuiet(deployment)
     const figures: Figures = { 'requests/s': rate, ...split('CPU, µs', used(), requests) }
     await demandSamePrimary(deployment)
     return figures
@@ -62,6 +79,16 @@ function benchmark(command: 'SET' | 'GET', shape: Shape): Row {
     const send: Send = async requests =>
       (await redisBenchmark(server, { ...shape, words: ['-t', command], requests })).perSecond
     return saturating(deployment, 500 * shape.pipeline, send)
+  }
+}
+
+/** The figures are per operation. */
+export function application(operations: Operations): Row {
+  return async deployment => {
+    const load = new Application(operations, deployment.port)
+    await load.start()
+    const round = saturating(deployment, 5 * operations.clients, count => load.run(count))
+    return Object.assign(round, { [Symbol.dispose]: () => load[Symbol.dispose]() })
   }
 }
 
@@ -128,7 +155,6 @@ export const atRest: Row = async deployment => {
 }
 
 const small: Shape = { pipeline: 1, keyspace: 10_000, valueBytes: 64 }
-const large: Shape = { pipeline: 1, keyspace: 200, valueBytes: 50_000 }
 
 export const paced: Row = async deployment => {
   await fill(deployment, small)
@@ -142,7 +168,6 @@ export const paced: Row = async deployment => {
   }
 }
 
-/** In the order of a run: the large writes come last, because they leave rewrites and backups running. */
 export const loads: Record<string, Row> = {
   'get-p1': againstDirect(benchmark('GET', small)),
   'get-p16': benchmark('GET', { ...small, pipeline: 16 }),
@@ -150,6 +175,4 @@ export const loads: Record<string, Row> = {
   'lone-writer': loneWriter,
   paced,
   'set-p16': benchmark('SET', { ...small, pipeline: 16 }),
-  'get-50kb': benchmark('GET', large),
-  'set-50kb': benchmark('SET', large),
 }

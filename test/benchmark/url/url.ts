@@ -9,8 +9,10 @@ import { buildEarlier } from '../lineup.ts'
 import { markdownTable, median } from '../table.ts'
 import { ratios, ratioText, spreadOf } from '../verdict.ts'
 import { crowds } from './crowds.ts'
-import { type Deployment, startUp, startValkey, startWithTls } from './deployments.ts'
-import { atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
+import { type Deployment, ON_RECEIPT, startUp, startValkey, startWithTls } from './deployments.ts'
+import { application, atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
+import { type Shape, shapes, syncedShapes } from './shapes.ts'
+import { summary } from './summary.ts'
 
 export interface UrlOptions {
   rows: string[]
@@ -36,16 +38,23 @@ interface Group {
   isAlone?: boolean
 }
 
-const startPlain = (cli?: string) => (cli === undefined ? startValkey() : startUp(cli))
+const startUnsynced = (cli?: string) => (cli === undefined ? startValkey() : startUp(cli, ...ON_RECEIPT))
+const startSynced = (cli?: string) =>
+  cli === undefined ? startValkey(undefined, undefined, 'always') : startUp(cli)
+const rowsOf = (table: Record<string, Shape>) =>
+  Object.fromEntries(Object.entries(table).map(([name, shape]) => [name, application(shape)]))
 
 const groups: Group[] = [
-  { start: startPlain, rows: { rest: atRest }, isAlone: true },
-  { start: startPlain, rows: loads },
+  { start: startUnsynced, rows: { rest: atRest }, isAlone: true },
+  { start: startUnsynced, rows: { ...loads, ...rowsOf(shapes) } },
+  { start: startSynced, rows: rowsOf(syncedShapes) },
   { start: startWithTls, rows: { 'paced-tls': paced } },
 ]
 
-/** Four processes compile during these. */
-const WARM_UP_ROUNDS = 9
+const isShape = (row: string): boolean => row in shapes || row in syncedShapes
+
+/** Four processes compile during these. The later rows of a group find most of their code compiled. */
+const WARM_UP_ROUNDS = { first: 9, later: 4 }
 /** Each round of a crowd starts appliances of its own. */
 const CROWD_ROUNDS_MAX = 3
 
@@ -53,7 +62,7 @@ export const urlRows = [...groups.map(({ rows }) => rows), crowds].flatMap(Objec
 
 /** By its name, or one of its words. */
 export const isUrlRowCalled = (row: string, word: string): boolean =>
-  word === 'all' || `-${row}-`.includes(`-${word}-`)
+  word === 'all' || (word === 'shapes' && isShape(row)) || `-${row}-`.includes(`-${word}-`)
 
 /** Returns undefined, and notes the failure, if the work fails. */
 type Attempt = <T>(who: Contestant, what: string, work: Promise<T>) => Promise<T | undefined>
@@ -74,7 +83,13 @@ async function runGroup(group: Group, contestants: Contestant[], options: UrlOpt
       const turn = await attempt(each, name, prepare(deployment))
       if (turn) turns.set(each, turn)
     }
-    for (let round = -WARM_UP_ROUNDS; round < options.rounds; round++) {
+    using ended = new DisposableStack()
+    for (const turn of turns.values()) ended.defer(() => turn[Symbol.dispose]?.())
+    for (
+      let round = -WARM_UP_ROUNDS[name === rows[0]![0] ? 'first' : 'later'];
+      round < options.rounds;
+      round++
+    ) {
       for (const [each, turn] of round % 2 === 0 ? [...turns] : [...turns].reverse()) {
         const figures = await attempt(each, name, turn(options.seconds))
         if (figures === undefined) turns.delete(each)
@@ -146,5 +161,10 @@ export async function atUrl(options: UrlOptions): Promise<{ report: string; fail
     for (const contestants of group.isAlone ? all.map(each => [each]) : [all])
       await runGroup(group, contestants, options, attempt)
   await runCrowds(all, options, attempt)
-  return { report: table(options, ours, others, control), failures }
+  const shaped = options.rows.filter(isShape)
+  const summaries = (shaped.length > 0 ? others : []).map(
+    ({ name, results }) =>
+      `To ${name}:\n\n${summary(shaped, ours.results, results, control.results, others[0]!.results)}`,
+  )
+  return { report: [table(options, ours, others, control), ...summaries].join('\n\n'), failures }
 }
