@@ -22,6 +22,7 @@ import { become, type Program } from '../become.ts'
 import { Api } from './api.ts'
 import { awaitArrival, awaitNewName } from './arrival.ts'
 import { watchOtherProxies } from './dead-proxy.ts'
+import { stayWhileNeeded } from './departure.ts'
 import { Endpoints } from './endpoints.ts'
 import { askMajority, confirmPrimary, findPrimary, type NamedPrimary, samePeer } from './find-primary.ts'
 import { firstPrimary } from './first-view.ts'
@@ -209,6 +210,7 @@ async function main(role = ''): Promise<void> {
     await agent.begin()
   } else inForce(process.env)
   if (part === 'server' || part === 'sentinel') await prepareVolume(process.env)
+  if (part === 'server') stayWhileNeeded(process.env, log)
   if (role === 'server') await startServer(endpoints)
   else if (role === 'sentinel') await startSentinel()
   else if (role === 'proxy') await startProxy(endpoints)

@@ -160,9 +160,15 @@ export function configured(pod: OwnPod, directive: string): string | undefined {
 }
 
 /** How long a new pod waits to be found (arrival.ts); 0 if that is not set. */
-export function foundWithinMs({ HOLDFAST_FOUND_WITHIN_SECONDS: text = '0' }: NodeJS.ProcessEnv): number {
+export function foundWithinMs(env: NodeJS.ProcessEnv): number {
+  return secondsAsMs(env, 'HOLDFAST_FOUND_WITHIN_SECONDS')
+}
+
+/** 0 if the variable is not set. */
+export function secondsAsMs(env: NodeJS.ProcessEnv, name: string): number {
+  const text = env[name] ?? '0'
   if (/^\d{1,9}$/.test(text)) return Number(text) * 1000
-  throw new Error(`HOLDFAST_FOUND_WITHIN_SECONDS holds '${text}', which is not a number of seconds`)
+  throw new Error(`${name} holds '${text}', which is not a number of seconds`)
 }
 
 export function required(env: NodeJS.ProcessEnv, name: string): string {

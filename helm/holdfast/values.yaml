@@ -133,8 +133,8 @@ server:
   # -- How long a new replica waits at most for the sentinels and DNS to find it before it is ready, seconds.
   # Keep it above the time for which the cluster caches names (30 s in CoreDNS).
   minReadySeconds: 35
-  # -- How long the save at the end may take, seconds. With handoverSeconds and a margin it makes
-  # terminationGracePeriodSeconds.
+  # -- How long the save at the end may take, seconds, and before it the wait for another server to load its data.
+  # With handoverSeconds and a margin they make terminationGracePeriodSeconds.
   saveSeconds: 60
   # -- Processor and memory of each server.
   resources:

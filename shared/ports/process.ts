@@ -88,6 +88,8 @@ export interface Process {
   /** The same for the zone of that host. */
   readonly zone?: string
   info(): ProcessInfo
+  /** Calls `done` when the supervisor lets that member of a sync set end. */
+  readonly askToLeave?: (memberId: string, leader: { host: string; port: number }, done: () => void) => void
   /** Ends the process. A simulated one returns from this and the next two: the caller does nothing more. */
   exit(code: number): void
   /** Replaces the process, after `delayMs`, by a new one with the same arguments. */

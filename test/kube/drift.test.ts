@@ -72,6 +72,30 @@ test('an update right after the installation takes one server at a time, and rai
   expect([met.wrong, await warnings()]).toEqual([[], []])
 })
 
+test('an upgrade ends although pod 0 is unavailable', async () => {
+  const cordon = (verb: string) => run('kubectl', [verb, '--selector=kubernetes.io/hostname'])
+  await losesNothing(async () => {
+    await cordon('cordon')
+    try {
+      await release.deletePods('holdfast-0')
+      release.values = { ...release.values, logFormat: 'legacy' }
+      await release.apply('upgrade', '--no-hooks')
+      await sleep(15_000)
+    } finally {
+      await cordon('uncordon')
+    }
+  })
+})
+
+test('kubectl replace of the rendered objects leaves the binding as it is', async () => {
+  const version = () => release.kubectl('get secret holdfast-binding -o jsonpath={.metadata.resourceVersion}')
+  const before = await version()
+  const objects = await run('helm', ['get', 'manifest', 'holdfast', '-n', namespace])
+  await losesNothing(() => release.kubectl('replace -f -', objects))
+  await untilHealthy()
+  expect(await version()).toBe(before)
+})
+
 test('kubectl get shows its state', async () => {
   const [primary] = await release.settled()
   const columns = ['health', 'primary', 'change', 'backup'].map(name => `holdfast.io/${name}`)

@@ -220,7 +220,7 @@ tls-auth-clients {{ ternary "yes" "no" .root.Values.tls.clientCertificates }}
 
 {{- /* With sentinels, a former primary relays for up to 30 s, until its successor is in the Service. */ -}}
 {{- define "holdfast.grace" -}}
-{{- add (int .Values.server.handoverSeconds) (ternary 0 30 .Values.cluster.enabled) (int .Values.server.saveSeconds) 10 -}}
+{{- add (int .Values.server.handoverSeconds) (ternary 0 30 .Values.cluster.enabled) (mul 2 .Values.server.saveSeconds) 10 -}}
 {{- end -}}
 
 {{- /* "true" when a monitoring object is wanted; takes the root and the value. */ -}}

@@ -54,6 +54,8 @@ spec:
               value: {{ include "holdfast.dataDomain" . | quote }}
             - name: HOLDFAST_PORT
               value: {{ $server.port | quote }}
+            - name: HOLDFAST_RELIEF_SECONDS
+              value: {{ int $server.saveSeconds | quote }}
             {{- if or (not $shard) (eq (include "holdfast.endpointType" .) "hostname") }}
             - name: HOLDFAST_FOUND_WITHIN_SECONDS
               value: {{ int $server.minReadySeconds | quote }}

@@ -1,10 +1,13 @@
 /**
  * Publishes this server's role within the process, on a channel of Node's diagnostics_channel. Code that
  * keeps a label or a service entry in step with the role (cli/kubernetes) subscribes to it; the server
- * does not know its subscribers and never waits for them.
+ * does not know its subscribers.
  */
 import { channel } from 'node:diagnostics_channel'
+import type { Peer } from '../../../shared/io/net/conversation.ts'
 import {
+  DEPARTURE_CHANNEL,
+  type DepartureNews,
   OUTSIDE_CHANNEL,
   type OutsideNews,
   ROLE_CHANNEL,
@@ -32,6 +35,13 @@ export async function confirmRole(replication: Replication): Promise<void> {
   if (primary === undefined || primary === null) return
   replication.server.store.put('replicaof', [primary.host, String(primary.port)])
   replication.takeRole()
+}
+
+/** See `Process`. */
+export function askToLeave(memberId: string, leader: Peer, done: () => void): void {
+  const news: DepartureNews = { memberId, leader, relieved: null }
+  channel(DEPARTURE_CHANNEL).publish(news)
+  void Promise.resolve(news.relieved).then(done)
 }
 
 /** Publishes every change of role from now on. */

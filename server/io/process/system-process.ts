@@ -16,6 +16,7 @@ import type {
   ProcessInfo,
   Resources,
 } from '../../../shared/ports/process.ts'
+import { askToLeave } from './role-channel.ts'
 
 const MICROS = 1e-6
 const USUAL_PAGE = 4096
@@ -54,6 +55,7 @@ export function systemProcess(
     hostName: hostname(),
     ...announcedPlace(),
     info,
+    askToLeave,
     exit(code) {
       beforeEnd()
       process.exit(code)

@@ -37,3 +37,13 @@ export const OUTSIDE_CHANNEL = 'holdfast.outside'
 export interface OutsideNews {
   primary: OutsidePrimary | null
 }
+
+/** The name of the channel on which a follower in a sync set announces that it is about to end. */
+export const DEPARTURE_CHANNEL = 'holdfast.departure'
+
+export interface DepartureNews {
+  readonly memberId: string
+  readonly leader: Peer
+  /** Set by a subscriber: the server goes on until that resolves. */
+  relieved: Promise<void> | null
+}

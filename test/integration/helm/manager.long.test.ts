@@ -75,6 +75,19 @@ test('manifests without values become a release with a password, quorum writes a
   await expect.poll(pending).toBe('')
 })
 
+test('a terminated server stays while the majority needs it, and ends when another one is back', async () => {
+  await release.end(SERVERS[1], 'SIGKILL')
+  await expect.poll(() => ask(SERVERS[0], 'INFO quorum')).toContain('quorum_members_online:2')
+  const ended = release.end(SERVERS[2], 'SIGTERM')
+  await expect.poll(() => release.logs[SERVERS[2]]).toMatch(/Writes would stop without this server|bye bye/)
+  expect(await ask(SERVERS[0], 'SET while-one-is-missing 1')).toBe('OK')
+  await release.replace(SERVERS[1])
+  await ended
+  expect(release.logs[SERVERS[2]]).not.toContain('waits no longer')
+  await release.replace(SERVERS[2])
+  await expectService()
+})
+
 test('its links are encrypted, and applications have another password than the nodes', async () => {
   expect(await ask(SERVERS[0], 'CONFIG GET encrypt-links')).toBe('encrypt-links,yes')
   expect(await ask(SERVERS[0], 'CONFIG GET masterauth')).toMatch(/^masterauth,\w{64}$/)

@@ -169,10 +169,10 @@ test('the order of an update can be left to the operator', () => {
   expect(spec).toMatchObject({ updateStrategy: { type: 'OnDelete' } })
 })
 
-test('the grace period covers the handover, the wait for the Service, and the save', () => {
+test('the grace period covers the handover, the waits for the Service and for another server, and the save', () => {
   const { spec } = of({ 'server.handoverSeconds': 20, 'server.saveSeconds': 100 }, 'StatefulSet', 'holdfast')
   const { template } = spec as { template: { spec: { terminationGracePeriodSeconds: number } } }
-  expect(template.spec.terminationGracePeriodSeconds).toBe(160)
+  expect(template.spec.terminationGracePeriodSeconds).toBe(260)
 })
 
 test('kubectl drain meets no emptyDir, unless a value mounts the volume tmp', () => {

@@ -95,9 +95,13 @@ export class LocalRelease {
     this.running.set(name, child)
   }
 
+  end(name: string, signal: NodeJS.Signals): Promise<void> {
+    return endTogether([this.running.get(name)!], signal)
+  }
+
   /** Its successor has the same volume, and new shared memory. */
   async replace(name: string): Promise<void> {
-    await endTogether([this.running.get(name)!], 'SIGKILL')
+    await this.end(name, 'SIGKILL')
     rmSync(join(this.directory, name, 'dev'), { recursive: true, force: true })
     await this.start(name)
   }
