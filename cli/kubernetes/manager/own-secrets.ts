@@ -65,9 +65,11 @@ export class OwnSecrets extends Secrets {
     const { labels, annotations } = (await this.configMap(this.env.HOLDFAST_ROSTER!))!.metadata
     const pick = (all: object | undefined, keys: RegExp): object =>
       Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => keys.test(key)))
+    const notes = { ...pick(annotations, /^meta\.helm\.sh\//), ...more }
     return {
       labels: pick(labels, /^app\.kubernetes\.io\/(name|instance|managed-by)$/),
-      annotations: { ...pick(annotations, /^meta\.helm\.sh\//), ...more },
+      // Who applies an empty map owns it, and helm could then add nothing to it.
+      ...(Object.keys(notes).length > 0 && { annotations: notes }),
     }
   }
 
