@@ -3,6 +3,7 @@
 export { runArinfo } from './array/arinfo-code.ts'
 export { runBitop } from './bitmap/bitop-code.ts'
 export { runSlotStats } from './cluster/slot-stats-code.ts'
+export { runHrandfield } from './hash/hrandfield-code.ts'
 export { runPfselftest } from './hyperloglog/pfselftest-code.ts'
 export { runCopy } from './keys/copy-code.ts'
 export { runRestoreChunk, runRestoreFinish } from './keys/restore-chunk-code.ts'
