@@ -4,6 +4,7 @@
  */
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
+import { giveSpare } from '../../shared/bytes/spare-buffers.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
@@ -19,6 +20,8 @@ import type { Requests } from './requests.ts'
 
 const [ERROR, ARRAY, PUSH, AT] = Buffer.from('-*>@')
 const HEAD_BYTES = 32
+/** So much room is made at once for the rest of a long string. */
+const RESERVED_MAX = 4 << 20
 const MESSAGE = /^[*>][34]\r\n\$[78]\r\n[ps]?message\r/
 const CONFIRMATION = /^>3\r\n\$\d+\r\n[ps]?(un)?subscribe\r/
 /** As the reply to EXEC. A cluster's errors keep their first word. */
@@ -104,7 +107,7 @@ export class Replies {
       if (this.isMuted) return this.remove()
       this.isTorn = true
       this.ready = this.valueAt = this.scanned
-    }
+    } else if (framer.missingBytes > 0) bytes.reserve(Math.min(framer.missingBytes, room, RESERVED_MAX))
     return null
   }
 
@@ -310,10 +313,12 @@ export class Replies {
     const { bytes, ready } = this
     assert(ready <= this.scanned && this.scanned <= bytes.length, 'only what has been looked at leaves')
     if (ready === 0) return
-    const isFree = client.send(bytes.buf, bytes.start, bytes.start + ready)
+    const { buf } = bytes
+    const isFree = client.send(buf, bytes.start, bytes.start + ready)
     bytes.drop(ready)
     if (isFree) bytes.release()
     else bytes.renew()
+    if (!isFree && this.cuts === null) client.drained(() => giveSpare(buf))
     this.ready = 0
     this.valueAt -= ready
     this.scanned -= ready

@@ -323,6 +323,8 @@ export abstract class SessionFront implements ConnectionEvents {
     this.upstream = null
     if (this.wasRecorded) hub.departed.add(this.secret, !this.mayHaveEntry)
     this.enter('closed')
+    this.requests.bytes.release(0)
+    this.replies.bytes.release(0)
     const ending = { reason, trouble: this.trouble, error: this.wasLive ? undefined : error }
     if (this.relay === null) endClient(hub, client, this.origin, ending, this.gate)
     else this.relay.left(ending)

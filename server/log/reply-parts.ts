@@ -110,8 +110,7 @@ export class ReplyParts {
   delete(id: string): void {
     const queue = this.sessions.get(id)
     this.bytes -= queue?.buf.length ?? 0
-    queue?.drop(queue.length)
-    queue?.release()
+    queue?.dispose()
     this.sessions.delete(id)
     if (id === this.latest) this.unusedBytes = 0
     assert(this.sessions.size > 0 || this.bytes === 0, 'the sum follows the sessions')

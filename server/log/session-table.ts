@@ -231,7 +231,7 @@ export class SessionTable {
       if (at !== end) return this.replace()
       entry.trim(0)
       if (start === end) entry.bytes.shrink()
-      if (first === 0) this.entries.delete(id)
+      if (first === 0 && this.entries.delete(id)) entry.bytes.dispose()
       else this.bytes += entry.bytes.buf.length
       if (offset < this.completeFrom) this.completeFrom = offset
     }

@@ -28,25 +28,36 @@ export class ByteQueue {
 
   /** Adds `n` bytes for the caller to fill in; returns their place. */
   extend(n: number): number {
-    if (this.end + n > this.buf.length) this.makeRoom(n)
+    this.reserve(n)
     this.end += n
     return this.end - n
+  }
+
+  /** Makes room for `n` further bytes at once, so that they are not moved while they arrive. */
+  reserve(n: number): void {
+    if (this.end + n > this.buf.length) this.makeRoom(n)
   }
 
   private makeRoom(n: number): void {
     const { buf, length } = this
     const needed = 2 * length + n
     if (needed <= buf.length) return this.moveTo(buf)
-    if (!this.usesSpares || needed < SPARE_MIN) return this.moveTo(viewedBuffer(needed + (n >> 1) + 64))
-    this.moveTo(takeSpare(Math.max(length + n, buf.length + 1, SPARE_MIN)))
-    giveSpare(buf)
+    const isLarge = this.usesSpares && needed >= SPARE_MIN
+    const size = isLarge ? Math.max(length + n, 2 * length, SPARE_MIN) : needed + (n >> 1) + 64
+    this.moveTo(takeSpare(size))
+    if (this.usesSpares) giveSpare(buf)
   }
 
-  /** If it is empty, passes a large buffer on to other queues. */
-  release(): void {
-    if (this.buf.length < SPARE_MIN || this.end > 0) return
+  /** If it is empty, passes a buffer of at least that size on to other queues. */
+  release(least: number = SPARE_MIN): void {
+    if (this.buf.length >= least && this.end === 0) this.dispose()
+  }
+
+  /** Drops all bytes, and passes its buffer on. No view of it may be in use. */
+  dispose(): void {
     giveSpare(this.buf)
     this.buf = EMPTY
+    this.start = this.end = 0
   }
 
   drop(n: number): void {

@@ -27,7 +27,7 @@ export function copyBytes(from: Viewed, fromAt: number, to: Viewed, toAt: number
       return
     }
   }
-  if (len > LOOP_MAX && from.length > IN_HEAP_MAX)
+  if (len > LOOP_MAX && from.length > IN_HEAP_MAX && to.length > IN_HEAP_MAX)
     nativeCopy.call(from as Buffer, to, toAt, fromAt, fromAt + len)
   else if (from !== to || toAt <= fromAt) for (let i = 0; i < len; i++) to[toAt + i] = from[fromAt + i]!
   else for (let i = len - 1; i >= 0; i--) to[toAt + i] = from[fromAt + i]!

@@ -393,7 +393,7 @@ export class Client {
     const needed = this.outLength + bytes.length
     if (needed > this.out.length) {
       const size = Math.max(needed, this.out.length * 2, this.outSize, 512)
-      const grown = size < SPARE_MIN ? Buffer.allocUnsafeSlow(size) : takeSpare(size)
+      const grown = takeSpare(size)
       grown.set(this.out.subarray(0, this.outLength))
       giveSpare(this.out)
       this.out = grown
@@ -413,9 +413,9 @@ export class Client {
   sendShare(share: Share): void {
     this.bytesOut += share.bytes.length
     this.transport.share!(share.bytes)
-    if (this.transport.pending() === 0) return
     this.shares ??= new HeldShares()
     this.shares.add(share, this.bytesOut)
+    if (this.transport.pending() === 0) this.shares.after(this.bytesOut, true)
   }
 
   /** Passes the queued bytes to the transport. */

@@ -110,7 +110,7 @@ export class Clients {
     const isWorthIt = message.length > SPARE_MIN && message.length * (receivers - 1) >= SHARED_COPIES_MIN
     if (!isWorthIt || !Number.isFinite(this.muchQueued)) return null
     this.queuedBytes += message.length
-    return this.shares.copyOf(message.subarray(1))
+    return this.shares.ofMessage(message.subarray(1))
   }
 
   /** `queue` for a message with a share. */

@@ -7,6 +7,11 @@ export class ReplyFramer {
   private values = 0
   private skip = 0
 
+  /** How many bytes of the current string are still to come. */
+  get missingBytes(): number {
+    return this.skip
+  }
+
   /** Goes on in `buf[from, to)` until a value ends; returns the place of the first byte that it has left. */
   scan(buf: Uint8Array, from: number, to: number): number {
     let values = this.isComplete ? 1 : this.values

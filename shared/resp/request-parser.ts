@@ -5,8 +5,8 @@
  * scanned or copied twice (the buffer doubles). Limits and error texts are Redis's.
  */
 import { parseInt64 } from '../bytes/integer.ts'
+import { giveSpare, takeSpare } from '../bytes/spare-buffers.ts'
 import { latin1 } from '../bytes/text.ts'
-import { viewedBuffer } from '../bytes/view.ts'
 import { splitArgs } from '../config/split-args.ts'
 import { Args } from './args.ts'
 
@@ -26,6 +26,11 @@ const UNAUTHENTICATED_ARGS = 10
 const UNAUTHENTICATED_BULK = 16384
 const UNAUTHENTICATED_HELD = 1024 * 1024
 const HOLD_KEEP = 32768
+/** The most room for the rest of a long argument, and that for the options which usually follow it. */
+const AHEAD_MAX = 4 << 20
+const AFTER_BULK = 256
+/** It is made when so much has arrived, which is more than a sender holds without a permit. */
+const UNDER_WAY = 128 * 1024
 /** Number of arguments whose positions keep their room between requests. */
 const ARGS_KEEP = 65536
 
@@ -137,7 +142,7 @@ export class RequestParser {
       this.held = 0
       if (this.hold.length > HOLD_KEEP) {
         this.args.buf = EMPTY
-        discard(this.hold)
+        giveSpare(this.hold)
         this.hold = EMPTY
         if (this.args.off.length > ARGS_KEEP) Object.assign(this.args, new Args())
       }
@@ -148,10 +153,10 @@ export class RequestParser {
     } else {
       const tail = this.buf.subarray(from, this.end)
       this.held = 0
+      this.shift(from)
       this.grow(rest)
       this.hold.set(tail)
       this.held = rest
-      this.shift(from)
     }
     this.buf = this.hold
     this.end = this.held
@@ -400,13 +405,12 @@ export class RequestParser {
   }
 
   private grow(needed: number): void {
-    const want =
-      this.bulk > 0 ? Math.max(needed, Math.min(this.bulk + 64 + needed - this.held, needed * 2)) : needed
-    if (want <= this.hold.length) return
-    const room = Math.max(want, needed, Math.min(this.hold.length * 2, 1 << 30), 1024)
-    const next = viewedBuffer(room)
+    if (needed <= this.hold.length) return
+    const isUnderWay = this.bulk > 0 && needed > UNDER_WAY
+    const whole = isUnderWay ? Math.min(this.pos + this.bulk + AFTER_BULK, needed + AHEAD_MAX) : 0
+    const next = takeSpare(Math.max(whole, needed, Math.min(this.hold.length * 2, 1 << 30), 1024))
     next.set(this.hold.subarray(0, this.held))
-    discard(this.hold)
+    giveSpare(this.hold)
     this.hold = next
   }
 
@@ -418,11 +422,6 @@ export class RequestParser {
     args.start -= by
     for (let i = 0; i < args.argc; i++) args.off[i]! -= by
   }
-}
-
-/** Frees a buffer that only we use now, instead of whenever the garbage collector finds it. */
-function discard(buf: Uint8Array): void {
-  if (buf !== EMPTY) (buf.buffer as ArrayBuffer).transfer(0)
 }
 
 /** The canonical integer in `buf[from, to)`: no plus sign, no leading zero; NaN otherwise. */

@@ -80,7 +80,8 @@ export class ClientBuffers {
     if (backlog !== undefined) this.count(backlog, -1)
     const counts = !client.has(clientState.closed | clientState.replica)
     const pending = counts ? transport.pending() : 0
-    const shared = shares?.after(client.bytesOut - pending) ?? 0
+    const isOpen = counts && !client.has(clientState.closeAfterReply)
+    const shared = shares?.after(client.bytesOut - pending, isOpen) ?? 0
     let input = parser.heldBytes()
     let own = client.outLength + pending - shared + REFERENCE_BYTES * (shares?.references.length ?? 0)
     if (this.budget > 0) {

@@ -280,6 +280,8 @@ export class Recorder implements ReplyTap {
 
   end(): void {
     this.spool.count(0)
+    this.spool.bytes.release(0)
+    this.replies.bytes.release(0)
   }
 
   /** Gives back the memory that a burst has left unused, and tells the members that no write is in doubt. */

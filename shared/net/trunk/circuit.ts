@@ -166,7 +166,7 @@ export class Circuit extends HoldingConnection implements Transport {
     } else {
       this.trunk.carry(this.id, part.buf, part.start, n)
       part.drop(n)
-      part.release()
+      if (part.length === 0) part.dispose()
     }
     this.credited(-n)
     if (this.backlogBytes === 0) for (const act of this.afterDrain.splice(0)) act()
@@ -232,11 +232,7 @@ export class Circuit extends HoldingConnection implements Transport {
   private shut(): void {
     this.isClosed = true
     this.writable = this.isReading = false
-    for (const part of this.backlog) {
-      if (part instanceof Uint8Array) continue
-      part.drop(part.length)
-      part.release()
-    }
+    for (const part of this.backlog) if (part instanceof ByteQueue) part.dispose()
     this.backlog.length = this.backlogBytes = this.afterDrain.length = 0
     this.trunk.forget(this)
     for (const act of this.afterClose.splice(0)) act()
