@@ -105,12 +105,33 @@ function addReference(to: ByteQueue, { index, value, group }: Found, crc?: numbe
 
 /** @param yields what each source has shown on the primary */
 export function addRecipe(to: ByteQueue, reply: Uint8Array, yields: readonly Expected[]): void {
-  const [only] = yields
-  if (only === undefined) return addLiteral(to, reply, 0, reply.length)
-  if (only.value === reply && only.likeness !== 'strings') {
-    addLiteral(to, reply, 0, 0)
-    return addReference(to, { index: 0, value: reply, group: GROUP[only.likeness] })
+  if (yields.length === 0) return addLiteral(to, reply, 0, reply.length)
+  let done = 0
+  const refer = (found: Found, crc?: number): void => {
+    const at = found.value.byteOffset - reply.byteOffset
+    addLiteral(to, reply, done, at)
+    addReference(to, found, crc)
+    done = at + found.value.length
   }
+  if (areInPlace(reply, yields))
+    for (const [index, { value, likeness }] of yields.entries())
+      refer({ index, value, group: GROUP[likeness] })
+  else search(reply, yields, refer)
+  if (done < reply.length) addLiteral(to, reply, done, reply.length)
+}
+
+/** Whether the values are parts of the reply, in their order, so that they need not be looked for. */
+function areInPlace(reply: Uint8Array, yields: readonly Expected[]): boolean {
+  let at = reply.byteOffset
+  for (const { value, likeness } of yields) {
+    if (likeness === 'strings' || value.buffer !== reply.buffer || value.byteOffset < at) return false
+    at = value.byteOffset + value.length
+  }
+  return at <= reply.byteOffset + reply.length
+}
+
+/** Shows each large value of the reply that a yield has too. */
+function search(reply: Uint8Array, yields: readonly Expected[], refer: (found: Found, crc: number) => void) {
   const known = new Map<string, Found>()
   const lengths = new Set<number>()
   for (const [index, { value: whole, likeness }] of yields.entries()) {
@@ -121,20 +142,15 @@ export function addRecipe(to: ByteQueue, reply: Uint8Array, yields: readonly Exp
       lengths.add(value.length)
     }
   }
-  let done = 0
   const replace = (value: Uint8Array): boolean => {
     if (!lengths.has(value.length)) return true
     const crc = crc32(value)
     const found = known.get(`${value.length} ${crc}`)
     if (found === undefined || Buffer.compare(found.value, value) !== 0) return true
-    const at = value.byteOffset - reply.byteOffset
-    addLiteral(to, reply, done, at)
-    addReference(to, found, crc)
-    done = at + value.length
+    refer({ ...found, value }, crc)
     return false
   }
   for (const value of valuesIn(reply, 0, VALUE_MIN)) walk(value, DEPTH, replace)
-  if (done < reply.length) addLiteral(to, reply, done, reply.length)
 }
 
 /** The reply; null if the yields lack one of its values, or the recipe is malformed. */
