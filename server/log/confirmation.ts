@@ -31,7 +31,7 @@ export interface LogFile {
    * Everything before these log offsets is written, is synced, and is not cut off again after a failed sync;
    * null while no complete file exists.
    */
-  readonly progress: { readonly written: number; readonly durable: number; readonly offset: number } | null
+  readonly progress: Readonly<{ written: number; durable: number; offset: number; lastSyncMs: number }> | null
   /** A failed sync may have left a hole that later syncs do not fill, and there is no new base yet. */
   readonly suspect: boolean
   /** Whether syncs must currently be omitted (`no-appendfsync-on-rewrite`). */

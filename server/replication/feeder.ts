@@ -106,9 +106,10 @@ export class Feeder {
     const { transport } = peer.client
     const { offset, window } = peer
     peer.streaming = true
-    if (offset >= replicationLog.committed || this.spares.holds(peer)) return
+    const due = offset < replicationLog.committed ? this.spares.limitOf(peer) : offset
+    if (offset >= due) return
     const now = window.received < 0 ? 0 : this.wiring.monotonicMs()
-    const end = Math.min(this.shownTo(peer), window.limit(now))
+    const end = Math.min(due, this.shownTo(peer), window.limit(now))
     // Only the last piece may wait in the socket: the log reuses the blocks before it (`CommandLog.read`).
     while (peer.offset < end && transport.pending() === 0) {
       const bytes = (peer.diskFeed ?? replicationLog).read(peer.offset, Math.min(FEED_MAX, end - peer.offset))
