@@ -10,6 +10,14 @@ import { ReceivedBase } from './received-base.ts'
 import { RewriteHistory } from './rewrite-history.ts'
 import type { Segment } from './segment.ts'
 
+const MIN_SIZE = 'auto-aof-rewrite-min-size'
+/**
+ * Large writes to a small data set would have it rewritten all the time. So for this long after a rewrite,
+ * the default of that size counts several times.
+ */
+const PAUSE_MS = 10_000
+const EARLY_FACTOR = 4
+
 export interface RewriterParts extends Omit<RewriteParts, 'server' | 'files' | 'mayWalk' | 'received'> {
   readonly snapshots: SnapshotQueue
   /** Writes the payloads of full syncs. */
@@ -115,7 +123,7 @@ export class AofRewriter implements Walker {
     if (onDisk.demand === null) return false
     const { baseSize, size } = this.aof
     const usual = Math.max(
-      store.number('auto-aof-rewrite-min-size') - baseSize,
+      store.number(MIN_SIZE) - baseSize,
       (baseSize * store.number('auto-aof-rewrite-percentage')) / 100,
     )
     onDisk.demandMax = usual + store.number('site-backlog-size')
@@ -124,10 +132,11 @@ export class AofRewriter implements Walker {
 
   private hasGrown(): boolean {
     const { aof } = this
-    const { store, logger } = this.server
+    const { keyspace, store, logger } = this.server
     const percentage = store.number('auto-aof-rewrite-percentage')
     if (aof.state !== 'on' || percentage === 0) return false
-    if (aof.size <= store.number('auto-aof-rewrite-min-size')) return false
+    const isEarly = Math.abs(keyspace.state.now - this.history.endedAt) < PAUSE_MS && !store.given(MIN_SIZE)
+    if (aof.size <= store.number(MIN_SIZE) * (isEarly ? EARLY_FACTOR : 1)) return false
     const growth = Math.floor((aof.size * 100) / Math.max(1, aof.baseSize)) - 100
     if (growth < percentage || !this.mayBegin()) return false
     logger.notice(`Starting automatic rewriting of AOF on ${growth}% growth`)

@@ -72,7 +72,7 @@ export class AofSyncer {
     this.durable = written
     this.mark = mark
     cursor.segment.sums.durable = mark
-    sumFile.write()
+    sumFile.noteDurable()
     failures.sync = null
     this.events.synced()
   }

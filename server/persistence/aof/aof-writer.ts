@@ -205,7 +205,9 @@ export class AofWriter implements LogReader {
     }
     this.work()
     const isIdle = this.isIdle && this.error === null
-    if (isIdle && this.server.confirmation.quorumSyncs && this.sumFile.isBehind) this.sync()
+    if (!isIdle || !this.server.confirmation.quorumSyncs || !this.sumFile.isBehind) return
+    this.sumFile.write()
+    this.sync()
   }
 
   /**
@@ -286,9 +288,18 @@ export class AofWriter implements LogReader {
     const grouped = this.events.syncsPaused() ? 0 : this.written - this.durable
     if (grouped === 0) this.target = limit
     const upTo = Math.min(this.target, limit)
-    if (this.written < upTo && grouped < GROUP_MAX) this.write(upTo)
+    if (this.written < upTo && grouped < GROUP_MAX) this.writeGroup(upTo)
     else if (this.isUnsynced && !this.events.syncsPaused()) this.sync()
     else this.settle()
+  }
+
+  /** The detour through another thread would take longer than a short write. */
+  private writeGroup(limit: number): void {
+    const mayBlock = this.error !== null || this.file.isDiskSyncing() || limit - this.written > AT_ONCE_MAX
+    if (mayBlock) return this.write(limit)
+    if (this.appender.writeNow(limit) === 0) return
+    this.sumFile.follow()
+    this.goOn()
   }
 
   /** Everything that belongs to the current file is written. */

@@ -22,7 +22,7 @@ export class RewriteHistory {
   /** Minutes to wait after the last failure; and until when, wall-clock ms, 0 for no limit. */
   private minutes: number
   private until: number
-  private endedAt = 0
+  endedAt = 0
 
   constructor() {
     this.begun = 0
