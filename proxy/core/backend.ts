@@ -1,5 +1,5 @@
 /** What stands behind a proxy: a primary with its sentinels, or the shards of a cluster. */
-import type { Accepted, ConnectionEvents } from '../../shared/ports/network.ts'
+import type { ConnectionEvents, Incoming } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import type { Holder } from './budget.ts'
 import type { Departed } from './departed.ts'
@@ -43,7 +43,7 @@ export interface Backend {
   readonly departures: readonly Departed[]
   /** Each client takes a socket to the primary. */
   readonly lacksTrunks: boolean
-  accept(client: Accepted, origin: ClientOrigin): Guest
+  accept(client: Incoming, origin: ClientOrigin): Guest
   /** Tells the deployment at once if the proxy's state has changed. */
   reportChange(): void
   /** Ten times a second; every tenth `isReview`. */

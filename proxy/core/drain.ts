@@ -14,7 +14,7 @@
  * If the listening socket outlives the process, a client that connects now can be served only here or by the
  * successor, which starts after our end. So we accept until step 3, and all clients are one party.
  */
-import type { Accepted } from '../../shared/ports/network.ts'
+import type { Incoming } from '../../shared/ports/network.ts'
 import { hostOf } from '../../shared/resp/proxy-resends.ts'
 import type { Guest } from './backend.ts'
 import { Gate } from './gate.ts'
@@ -87,7 +87,7 @@ export class Drain {
     this.listening.close()
   }
 
-  add(guest: Guest, client: Accepted): void {
+  add(guest: Guest, client: Incoming): void {
     const gate = new Gate(guest, client, this.now)
     const party = this.partyAt(this.listening.isInherited ? '' : (client.remoteHost ?? ''))
     guest.gate = gate

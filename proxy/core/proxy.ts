@@ -3,9 +3,8 @@
 import { freeSpares } from '../../shared/bytes/spare-buffers.ts'
 import { isLoopback } from '../../shared/client/local.ts'
 import type { ConfigStore } from '../../shared/config/store.ts'
-import { encryptsLinks } from '../../shared/config/tls.ts'
 import { certificateFindings } from '../../shared/health/certificates.ts'
-import type { Accepted } from '../../shared/ports/network.ts'
+import type { Incoming } from '../../shared/ports/network.ts'
 import type { ProxyDetails, ProxyReport } from '../../shared/replication/briefing.ts'
 import { hasShards } from '../config/directives.ts'
 import type { Backend, Guest, Host } from './backend.ts'
@@ -32,7 +31,6 @@ export class ProxyNode implements Host {
   readonly room: Room
   readonly budget: Budget
   readonly usesTls: boolean
-  readonly encrypts: boolean
   private draining: Drain | null = null
   private readonly store: ConfigStore
   private readonly runId: string
@@ -40,7 +38,7 @@ export class ProxyNode implements Host {
   private isInTurn = false
   private readonly warned = new Set<string>()
   /** Accepted connections that are not closed yet. They may outlast their guests. */
-  private readonly open = new Map<Accepted, Guest>()
+  private readonly open = new Map<Incoming, Guest>()
   private readonly numbering: Numbering
   private ticks = 0
 
@@ -49,7 +47,6 @@ export class ProxyNode implements Host {
     this.ports = ports
     this.budget = new Budget(store.number('client-buffer-budget'))
     this.usesTls = store.bool('tls-replication')
-    this.encrypts = encryptsLinks(store, 'tls-replication')
     this.numbering = new Numbering(ports.clock)
     this.runId = ports.random.hex(16)
     this.backend = hasShards(store) ? new Cluster(store, this) : new SingleShard(store, this)
@@ -97,7 +94,7 @@ export class ProxyNode implements Host {
   }
 
   /** @param isCertified the client has shown a valid certificate */
-  accept(client: Accepted, unixPath: string | null, isCertified: boolean): void {
+  accept(client: Incoming, unixPath: string | null, isCertified: boolean): void {
     const keepaliveS = this.store.number('tcp-keepalive')
     if (unixPath === null && keepaliveS > 0) client.keepAlive(keepaliveS * 1000)
     this.stats.connections++

@@ -1,6 +1,6 @@
 /** A deployment with sentinels. It has one shard, so each client is a session, and bytes pass undecoded. */
 import type { ConfigStore } from '../../shared/config/store.ts'
-import type { Accepted } from '../../shared/ports/network.ts'
+import type { Incoming } from '../../shared/ports/network.ts'
 import type { Backend, Host } from './backend.ts'
 import type { Departed } from './departed.ts'
 import { FirstLogin } from './first-login.ts'
@@ -71,7 +71,7 @@ export class SingleShard implements Backend {
     return this.shard.trunks.areUnknown
   }
 
-  accept(client: Accepted, origin: ClientOrigin): Session {
+  accept(client: Incoming, origin: ClientOrigin): Session {
     const session = new Session(this.shard, client, origin)
     this.shard.sessions.add(session)
     client.open(session)

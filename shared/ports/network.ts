@@ -14,7 +14,7 @@ export interface ConnectionEvents {
 }
 
 /** An accepted connection, after its TLS handshake if it has one. Nothing arrives before `open`. */
-export interface Accepted extends Transport {
+export interface Incoming extends Transport {
   /** The file descriptor, or -1 where the platform hides it. */
   readonly fd: number
   /** The peer's IP address; undefined for a unix socket, or when the peer has gone. */
@@ -23,26 +23,30 @@ export interface Accepted extends Transport {
   readonly addr: string
   readonly laddr: string
   readonly isClosed: boolean
-  /** May delay what is sent; null: nothing does. */
-  barrier: ReplyBarrier | null
-  /** Whether anything that was sent waits for the barrier. */
-  readonly keeps: boolean
   /** Starts reading. */
   open(events: ConnectionEvents): void
   /** Sends a last message and closes. */
   refuse(message: Uint8Array): void
-  /**
-   * Sends bytes without copying them and regardless of `barrier`. Returns false when some have to wait: the
-   * caller must then not change them until `taken` is called. That happens whenever bytes have waited and no
-   * longer do.
-   */
-  write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean
   /** Calls `callback` when the connection is closed, whether it was opened or not. */
   onClose(callback: () => void): void
   /** Lets the system probe a peer that has been silent for `ms`. */
   keepAlive(ms: number): void
   /** The names in that field (`tls-auth-clients-user`) of the peer's verified certificate. */
   certificateNames(field: string): string[]
+}
+
+/** The same, with what a server needs besides. */
+export interface Accepted extends Incoming {
+  /** May delay what is sent; null: nothing does. */
+  barrier: ReplyBarrier | null
+  /** Whether anything that was sent waits for the barrier. */
+  readonly keeps: boolean
+  /**
+   * Sends bytes without copying them and regardless of `barrier`. Returns false when some have to wait: the
+   * caller must then not change them until `taken` is called. That happens whenever bytes have waited and no
+   * longer do.
+   */
+  write(buf: Uint8Array, start: number, end: number, taken?: () => void): boolean
 }
 
 export interface Destination {

@@ -3,7 +3,7 @@
  * nodes' views, and gives each client a `Dispatcher`.
  */
 import type { ConfigStore } from '../../../shared/config/store.ts'
-import type { Accepted } from '../../../shared/ports/network.ts'
+import type { Incoming } from '../../../shared/ports/network.ts'
 import type { ShardProxy } from '../../../shared/replication/briefing.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { type Address, addressesOf } from '../../config/directives.ts'
@@ -113,7 +113,7 @@ export class Cluster implements Backend, Shards {
     return choice[this.turn++ % choice.length]!
   }
 
-  accept(client: Accepted, origin: ClientOrigin): Dispatcher {
+  accept(client: Incoming, origin: ClientOrigin): Dispatcher {
     const dispatcher = new Dispatcher(this, client, origin, ++this.lastId, () => {
       this.sessions.delete(dispatcher)
     })

@@ -2,7 +2,7 @@
  * One client's connection to a proxy in front of a cluster. It feeds requests to the `Router`, writes the
  * replies, enforces the limits on memory and time, and closes the client when one of its legs fails.
  */
-import type { Accepted, ConnectionEvents } from '../../../shared/ports/network.ts'
+import type { ConnectionEvents, Incoming } from '../../../shared/ports/network.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
@@ -45,7 +45,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   gate: GuestGate | null = null
   isClosed = false
   private readonly router: Router
-  private readonly client: Accepted
+  private readonly client: Incoming
   private readonly origin: ClientOrigin
   private readonly onClose: () => void
   /** Why the connection is ending. Once this is set, no further input is accepted. */
@@ -62,7 +62,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
   /** For how many seconds the client's side of the connection has been closed. */
   private endedS = 0
 
-  constructor(shards: Shards, client: Accepted, origin: ClientOrigin, clientId: number, onClose: () => void) {
+  constructor(shards: Shards, client: Incoming, origin: ClientOrigin, clientId: number, onClose: () => void) {
     this.shards = shards
     this.client = client
     this.origin = origin

@@ -37,9 +37,7 @@ export class SystemListeners implements Listeners {
       divert: (socket, unixPath, secure) => this.threads?.take(socket, unixPath, secure) ?? false,
       accept: (connection, unixPath) => sessions.accept(connection, unixPath),
       bus,
-      onListening: (server, port) => {
-        if (port === primaryPort.port) primaryPort.intercept(server)
-      },
+      onListening: (server, port) => void (port === primaryPort.port && primaryPort.intercept(server)),
     })
     store.onPrepare(['port', 'tls-port', 'bind'], changed => this.sockets.prepare(changed))
     store.onChange('io-threads', () => void this.resizeThreads())

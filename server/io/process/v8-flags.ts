@@ -10,6 +10,7 @@
  */
 import { setFlagsFromString } from 'node:v8'
 import { loadFfi } from '../../../shared/io/ffi.ts'
+import { tuneTiering } from '../../../shared/io/process/tiering.ts'
 
 loadFfi()
 // For the first `listen`, the global `performance`, and pino.
@@ -29,3 +30,4 @@ setFlagsFromString('--heap-growing-percent=100')
 // V8 discards the code of a function that has not run during six full collections, and loading 200 MB
 // causes as many. The warm-up would be lost, and each save and each failover would compile its code anew.
 setFlagsFromString('--no-flush-bytecode')
+tuneTiering()

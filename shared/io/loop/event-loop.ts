@@ -6,6 +6,7 @@
 import { viewedBuffer } from '../../bytes/view.ts'
 import { loadFfi } from '../ffi.ts'
 import { bindCalls } from './bare-calls.ts'
+import { BareSockets, SOCKET_CALLS } from './bare-sockets.ts'
 import { ShortWrites } from './short-writes.ts'
 
 /** Called in each round in which its descriptor is readable; `isBroken` after an error or a hang-up. */
@@ -14,6 +15,7 @@ export interface Watcher {
 }
 
 const CALLS = {
+  ...SOCKET_CALLS,
   epoll_create1: ['i32'],
   epoll_ctl: ['i32', 'i32', 'i32', 'u64'],
   epoll_wait: ['i32', 'u64', 'i32', 'i32'],
@@ -52,6 +54,7 @@ export class EventLoop {
   /** Has the bytes of the last `read`. */
   readonly buffer: Uint8Array = viewedBuffer(READ_BYTES)
   readonly writes: ShortWrites
+  readonly sockets: BareSockets
   private readonly ffi = loadFfi()
   private readonly bound = bindCalls(CALLS)
   private readonly c = this.bound.calls
@@ -88,6 +91,7 @@ export class EventLoop {
     if (typeof this.runTicks !== 'function') throw new Error('this Node has no process._tickCallback')
     if (this.epoll < 0 || !this.control(EPOLL_ADD, this.libuvEpoll)) throw new Error('epoll has refused')
     this.writes = new ShortWrites(this.c)
+    this.sockets = new BareSockets(this.c)
   }
 
   get hasBareCalls(): boolean {

@@ -12,8 +12,13 @@ const departures = new Pace(64)
 
 /** Closes a socket whose peer has closed its side; bytes that the system has not accepted are lost. */
 export function closeAfterPeer(socket: Socket): void {
-  if (departures.admits()) closeNow(socket)
-  else departures.defer(() => closeNow(socket))
+  depart(() => closeNow(socket))
+}
+
+/** Calls `close` for such a socket, at once or when it is its turn. */
+export function depart(close: () => void): void {
+  if (departures.admits()) close()
+  else departures.defer(close)
 }
 
 function closeNow(socket: Socket): void {

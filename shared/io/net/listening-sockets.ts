@@ -28,8 +28,8 @@ interface Parts {
   readonly bus?: { readonly port: number; accept(connection: Connection): void } | null
   /** The descriptors of sockets that a supervisor holds. Each must be one that the directives ask for. */
   readonly inherited?: readonly number[]
-  /** Called for each new TCP socket. */
-  onListening?(server: Server, port: number): void
+  /** Called for each new TCP socket. It may take the socket over, and returns what closes it then. */
+  onListening?(server: Server, port: number): Listening['server'] | undefined
 }
 
 /** An IP address and a port. */
@@ -39,7 +39,7 @@ interface Place {
 }
 
 interface Listening extends Place {
-  readonly server: Server
+  readonly server: { close(): void }
 }
 
 /** A socket that the configuration asks for. */
@@ -194,8 +194,7 @@ export class ListeningSockets {
   }
 
   private add(place: Place, server: Server): void {
-    this.tcp.push({ ...place, server })
-    this.parts.onListening?.(server, place.port)
+    this.tcp.push({ ...place, server: this.parts.onListening?.(server, place.port) ?? server })
   }
 
   private drop(sockets: readonly Listening[]): void {
@@ -222,9 +221,10 @@ export class ListeningSockets {
     const bus = this.parts.bus?.port === port ? this.parts.bus : null
     const isSecure = this.isSecure(port)
     const isDiverted = (): boolean => bus === null && this.parts.divert?.(socket, null, isSecure) === true
-    const serve = (ready: Socket): void =>
-      bus === null ? this.parts.accept(new Connection(ready), null) : bus.accept(new Connection(ready))
-    if (!isSecure) this.parts.handshakes.screen(socket, () => isDiverted() || serve(socket), serve)
+    const take = (ready: Connection): void =>
+      bus === null ? this.parts.accept(ready, null) : bus.accept(ready)
+    const serve = (ready: Socket): void => take(new Connection(ready))
+    if (!isSecure) this.parts.handshakes.screen(socket, () => isDiverted() || serve(socket), take)
     else if (!isDiverted()) this.parts.handshakes.begin(socket, serve, bus !== null)
   }
 

@@ -2,6 +2,8 @@
  * Spreads work of one kind over the rounds of the event loop. A round reads every socket that is ready, so
  * thousands that become ready together would keep heartbeats and all other clients waiting.
  */
+import { soon } from '../loop/own-loop.ts'
+
 export class Pace {
   private readonly perRound: number
   /** The oldest first. */
@@ -32,7 +34,7 @@ export class Pace {
   }
 
   private schedule(): void {
-    if (!this.isScheduled) setImmediate(this.endRound)
+    if (!this.isScheduled) soon(this.endRound)
     this.isScheduled = true
   }
 

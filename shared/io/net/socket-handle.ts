@@ -1,5 +1,5 @@
 /** What we use of the undocumented handle below a socket. */
-import type { Socket } from 'node:net'
+import type { Server, Socket } from 'node:net'
 
 interface Handle {
   readonly fd?: number
@@ -8,10 +8,12 @@ interface Handle {
   readonly _parent?: Handle
   readStart?(): number
   readStop?(): number
+  setNoDelay?(isOn: boolean): number
+  setKeepAlive?(isOn: boolean, seconds: number): number
   useUserBuffer(buffer: Uint8Array): void
 }
 
-type WithHandle = Socket & { _handle?: Handle | null }
+type WithHandle = (Socket | Server) & { _handle?: Handle | null }
 
 /** Null once the socket is closed. */
 export function handleOf(socket: WithHandle): Handle | null {

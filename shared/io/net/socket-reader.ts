@@ -9,7 +9,7 @@ import { setPaused } from './pausing.ts'
 import type { Reader } from './read-into.ts'
 
 /** In one round, as in Node's loop. */
-const READS_MAX = 32
+export const READS_MAX = 32
 
 export class SocketReader implements Watcher {
   /** Null while Node's socket reads, which passes its bytes to the same `Reader`. */

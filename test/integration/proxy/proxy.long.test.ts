@@ -1,6 +1,7 @@
 /* The proxy as a process, before real servers. test/simulation/proxy has the cases that need exact moments. */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { readdirSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -87,6 +88,33 @@ describe('before one server', () => {
 
   test('a client that has closed its side gets its replies', async () => {
     expect(await text(connect({ host, port: proxy.port }).end('SET a 1\r\nINCR a\r\n'))).toBe('+OK\r\n:2\r\n')
+  })
+
+  test('short connections end in every way, and leave no descriptor', async () => {
+    const descriptors = () => readdirSync(`/proc/${proxy.pid}/fd`).length
+    const open = () => connect({ host, port: proxy.port })
+    const before = descriptors()
+    await ask(server, 'SETRANGE', 'long', '20000000', 'x')
+    const lives = [
+      async () => expect(await text(open().end('PING\r\n'))).toBe('+PONG\r\n'),
+      async () => expect(await text(open().end())).toBe(''),
+      async (n: number) => {
+        const socket = open()
+        await once(socket, 'connect')
+        const ends = `addr=${host}:${socket.localPort} laddr=${host}:${proxy.port} `
+        expect(await ask(socket, 'CLIENT', 'INFO')).toContain(ends)
+        if (n % 10 === 0) expect(await ask(open(), 'GET', 'long')).toHaveLength(20_000_001)
+      },
+      async () => {
+        const socket = open()
+        socket.write('PING\r\nBLPOP never 0\r\n')
+        await once(socket, 'data')
+        socket.resetAndDestroy()
+      },
+    ]
+    for (let n = 0; n < 30; n++) await Promise.all(lives.map(life => life(n)))
+    await expect.poll(descriptors).toBeLessThanOrEqual(before)
+    await expect.poll(() => ask(server, 'INFO', 'clients')).toContain('blocked_clients:0')
   })
 
   test('a pipeline that is written before anything is read neither hangs nor fills the proxy', async () => {
