@@ -25,7 +25,7 @@ import { maxmemoryFor } from '../core/local/memory-share.ts'
 import { needsNoSaves } from '../jobs/settings/save-points.ts'
 import { plainArguments } from '../jobs/settings/values.ts'
 import { OF_PASSWORDS } from './passwords.ts'
-import { isOfLog, isProxyWish } from './proxy-wishes.ts'
+import { isForAll, isProxyWish } from './proxy-wishes.ts'
 import { setStaleLogAside } from './stale-log.ts'
 
 export interface DirectiveFlags {
@@ -168,7 +168,7 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
       writeLines(node, [['save', '']])
   for (const node of nodes.filter(({ kind }) => kind === 'sentinel'))
     for (const line of [...(fresh.includes(node) ? inherited : []), ...lines])
-      if (isOfJournal(line[0]!) || isOfLog(line)) writeLines(node, [line])
+      if (isOfJournal(line[0]!) || isForAll(line)) writeLines(node, [line])
   if (lines.length === 0) return
   for (const node of servers) {
     setStaleLogAside(new Access(node), lines)

@@ -11,8 +11,8 @@ export function isProxyWish([name = '']: Line): boolean {
 }
 
 /** These are for servers, sentinels and the proxy. */
-export function isOfLog([name]: Line): boolean {
-  return name === 'log-format' || name === 'loglevel'
+export function isForAll([name]: Line): boolean {
+  return name === 'log-format' || name === 'loglevel' || name === 'encrypt-links'
 }
 
 /** @throws Mistake unless there is such a proxy, and it would take the lines that are meant for it */

@@ -63,7 +63,7 @@ import {
 } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
-import { checkProxyWishes, isOfLog, isProxyWish } from './proxy-wishes.ts'
+import { checkProxyWishes, isForAll, isProxyWish } from './proxy-wishes.ts'
 import { describeMode, hasFormerDefault, noteModeChosen } from './quorum-writes.ts'
 import { needsResize, noteWish, unfinishedShards } from './resize.ts'
 import { modelOf, resemble, type StandbyFlags } from './standby.ts'
@@ -124,7 +124,7 @@ export async function up(given: Given, words: Words): Promise<void> {
   const appliance = LocalAppliance.in(given.data)!
   const showsSecrets = mayShowSecrets(hasNewPassword) || appliance.isOpen
   const shown = showsSecrets ? appliance.password : undefined
-  const forProxy = directives.filter(line => isProxyWish(line) || isOfLog(line))
+  const forProxy = directives.filter(line => isProxyWish(line) || isForAll(line))
   if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, forProxy)
   becomeSupervisor(plan)
   const supervisor = new Supervisor(plan, logins)
