@@ -15,11 +15,14 @@ const cli = join(import.meta.dirname, '../../../dist/cli/main.js')
 const VALUE = Buffer.alloc(10_000, 'k')
 /** The chart's limit. */
 const PROXY_MIB = 1024
+/** What docs/memory.md allows the one server of a shard that writes the backups. */
+const ARCHIVER_MIB = 64
 
 interface Result extends Outcome {
   keptPercent: number
   /** The key that the load reads was not evicted, so the server has done all the work. */
   isWhole: boolean
+  /** Without `ARCHIVER_MIB`. */
   serverMiB: number
   proxyMiB: number
 }
@@ -54,7 +57,9 @@ async function measure(
   const peaks = { serverMiB: 0, proxyMiB: 0 }
   const mebibytes = (pid: number) => privateBytes(pid) / 2 ** 20
   const sample = () => {
-    peaks.serverMiB = Math.max(peaks.serverMiB, ...[...pids.primary, ...pids.replicas].map(mebibytes))
+    const replicas = pids.replicas.map(mebibytes).sort((a, b) => b - a)
+    const counted = replicas.map((size, at) => (at < pids.primary.length ? size - ARCHIVER_MIB : size))
+    peaks.serverMiB = Math.max(peaks.serverMiB, ...pids.primary.map(mebibytes), ...counted)
     peaks.proxyMiB = Math.max(peaks.proxyMiB, ...pids.proxy.map(mebibytes))
   }
   const timer = setInterval(sample, 20)
@@ -87,9 +92,9 @@ export async function runBuffers(options: Options): Promise<string[]> {
   const { counts, megabytes, rounds, shapeNames } = options
   const isCluster = options.deployment === 'cluster'
   const [maxmemory, policy] = [`${megabytes}mb`, 'allkeys-lru']
-  // As the chart computes them, with a proxy and backups.
+  // The buffer is as the chart computes it, and the bound that of docs/memory.md behind a proxy.
   const backupMiB = Math.min(128, Math.max(8, megabytes >> 3))
-  const boundMiB = 1.15 * megabytes + 176 + 64 + 64 + backupMiB
+  const boundMiB = 1.15 * megabytes + 176 + 64
   const mode = counts.has('async') && !counts.has('quorum') ? ['--quorum-writes', 'no'] : []
   await using ours = await startUp(
     cli,
