@@ -65,6 +65,7 @@ type RareCommand =
   | 'runArinfo'
   | 'runBitop'
   | 'runCopy'
+  | 'runHrandfield'
   | 'runFailover'
   | 'runHotkeysGet'
   | 'runHotkeysStart'

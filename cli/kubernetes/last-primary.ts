@@ -143,7 +143,8 @@ export async function showingNote<T>(pod: Pod, address: string, wait: () => Prom
     awaitOpening(raw, ANSWER_MS.quick, opening => {
       if (opening === 'plain') answer(raw.resume())
       if (opening !== 'encrypted') return
-      const options = { isServer: true, secureContext: linkContext(), pskCallback: keyFinder(() => hashes) }
+      const pskCallback = (_: unknown, identity: string): Buffer | null => keyFinder(() => hashes)(identity)
+      const options = { isServer: true, secureContext: linkContext(), pskCallback }
       answer(new tls.TLSSocket(raw, options))
     })
   }

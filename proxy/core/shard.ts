@@ -22,8 +22,6 @@ export interface Common {
   readonly stats: Stats
   readonly budget: Budget
   readonly usesTls: boolean
-  /** Whether its links have TLS, by certificates or by a key. */
-  readonly encrypts: boolean
   readonly deploymentId: string
   readonly isDraining: boolean
   readonly wakefulness: Wakefulness
@@ -75,7 +73,7 @@ export class Shard implements Hub<Session> {
     this.usesTls = proxy.usesTls
     this.reach = new Reach(proxy.ports)
     // In a cluster the replies wait for the end of the round, so that those of several shards leave together.
-    this.trunks = new Trunks(proxy.ports, proxy.encrypts || id !== undefined ? null : proxy.inOneTurn)
+    this.trunks = new Trunks(proxy.ports, id === undefined ? proxy.inOneTurn : null)
     this.departed = new Departed(this)
     this.wakefulness = proxy.wakefulness
     this.upAt = proxy.now()

@@ -25,7 +25,7 @@ const ID_MAX = 2 ** 30 - 1
 /** The reason of `closed` when the server has refused the trunk; the next `dial` makes a socket. */
 export const NO_TRUNK = 'The server takes no trunk'
 
-/** See `ProxyNode`. It closes the batch. Null with TLS, which passes on one read record by record. */
+/** See `ProxyNode`. It closes the batch. */
 type InOneTurn = ((deliver: () => void) => void) | null
 
 export class Trunks {
@@ -148,7 +148,8 @@ class DialledTrunk {
     if (this.trunk.isSilent) return this.readAnswer(chunk, n)
     if (this.unheard.length > 0) this.unheard = [...this.untold.keys()]
     this.ports.batch.open()
-    if (this.inOneTurn && n < SHORT_READ) return this.inOneTurn(() => this.trunk.received(chunk, n))
+    const isAll = n < SHORT_READ && this.transport.isDirect !== false
+    if (this.inOneTurn && isAll) return this.inOneTurn(() => this.trunk.received(chunk, n))
     this.trunk.received(chunk, n)
     this.ports.batch.close()
   }

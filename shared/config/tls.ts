@@ -1,7 +1,6 @@
 /** The directives of TLS, for servers and sentinels, used by `shared/io/tls/tls.ts`. */
 import { type Directive, directive } from './directive.ts'
 import { bool, integer, oneOf, text } from './kinds.ts'
-import type { ConfigStore } from './store.ts'
 
 const NO_LIMIT = 'clients keep their sessions themselves, in tickets'
 
@@ -54,9 +53,4 @@ export const tlsDirectives: readonly Directive[] = [
 export function portForPeers(store: { number(name: string): number; bool(name: string): boolean }): number {
   const secure = store.number('tls-port')
   return store.bool('tls-replication') && secure > 0 ? secure : store.number('port')
-}
-
-/** Whether the links that this process opens have TLS, by the certificates of `directive` or by a key. */
-export function encryptsLinks(store: Pick<ConfigStore, 'bool' | 'text'>, directive: string): boolean {
-  return store.bool(directive) || store.text('encrypt-links') === 'yes'
 }

@@ -14,6 +14,8 @@ export interface Transport {
   pending(): number
   /** Those of them that certainly wait because the peer does not read; all, if this is missing. */
   unread?(): number
+  /** False if a read may arrive in parts, and a write may leave in a later round, as with Node's TLS. */
+  readonly isDirect?: boolean
   /** Whether the peer has to read before more can leave. */
   readonly isBlocked?: boolean
   /** Changes when a part of a write leaves, which `pending` may not show. */

@@ -24,9 +24,9 @@ export interface HandshakeFailure {
 }
 
 /** One of them is called, once. */
-interface Outcomes {
-  /** The socket is paused. */
-  secured(socket: TLSSocket): void
+export interface Outcomes<Secured = TLSSocket> {
+  /** It is paused. */
+  secured(secured: Secured): void
   /** The connection is closed after this call. */
   failed(failure: HandshakeFailure): void
 }

@@ -3,15 +3,18 @@
  * `maxclients`. Departs from Redis: a handshake has a deadline, and those beyond the limit take places of
  * the lobby, so that peers get in and applications can be told why they are refused.
  */
+import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
-import type { SecureContext } from 'node:tls'
 import type { ConfigStore } from '../../config/store.ts'
 import type { ClientLimit } from '../../net/client-limit.ts'
 import type { Log } from '../../ports/log.ts'
+import { lazyModule } from '../lazy-module.ts'
+import type { Connection } from '../net/connection.ts'
 import { awaitOpening } from '../net/opening.ts'
 import { descriptorOf } from '../net/socket-handle.ts'
-import { type HandshakeTerms, shakeHands } from './handshake.ts'
-import { keyFinder, linkContext } from './link-key.ts'
+import type { HandshakeTerms, Outcomes } from './handshake.ts'
+import type * as Shaking from './link-handshake.ts'
+import { keyFinder } from './link-key.ts'
 import type { Tls } from './tls.ts'
 
 /**
@@ -19,6 +22,9 @@ import type { Tls } from './tls.ts'
  * process that opens thousands of connections at once is late with all of them, by tens of seconds.
  */
 const DEADLINE_S = 60
+
+/** A process without any TLS never loads it. */
+const shaking = lazyModule<typeof Shaking>(() => createRequire(import.meta.url)('./link-handshake.ts'))
 
 export class Handshakes {
   private readonly store: ConfigStore
@@ -38,14 +44,15 @@ export class Handshakes {
    * certificate, whatever `tls-auth-clients` says.
    */
   begin(raw: Socket, done: (socket: Socket) => void, mustCertify = false): void {
-    this.shake(raw, this.tls.current().server, this.terms(mustCertify), done)
+    const { server } = this.tls.current()
+    this.shake(raw, outcomes => shaking().shakeHands(raw, server, this.terms(mustCertify), outcomes), done)
   }
 
   /**
    * For a connection to a plain port. With `encrypt-links` it waits for the first bytes, and calls `secured`
    * like `begin` if they open an encrypted link. Otherwise it calls `plain`.
    */
-  screen(raw: Socket, plain: () => void, secured: (socket: Socket) => void): void {
+  screen(raw: Socket, plain: () => void, secured: (connection: Connection) => void): void {
     const { hashesOf } = this.tls.secrets
     if (hashesOf === undefined || this.store.text('encrypt-links') === 'no') return plain()
     const release = this.admit(raw, () => {
@@ -60,18 +67,18 @@ export class Handshakes {
       if (opening === 'plain') plain()
       if (opening !== 'encrypted') return
       const unknown = `The key of an encrypted link fits no password here (addr=${raw.remoteAddress})`
-      const pskCallback = keyFinder(hashesOf, () => this.log.warning(unknown))
-      this.shake(raw, linkContext(), { authentication: 'no', seconds, pskCallback }, secured)
+      const findKey = keyFinder(hashesOf, () => this.log.warning(unknown))
+      this.shake(raw, outcomes => shaking().shakeByKey(raw, findKey, seconds, outcomes), secured)
     })
   }
 
-  private shake(raw: Socket, context: SecureContext, terms: HandshakeTerms, done: (socket: Socket) => void) {
+  private shake<T>(raw: Socket, begin: (outcomes: Outcomes<T>) => () => void, done: (secured: T) => void) {
     const release = this.admit(raw, () => abort())
     if (release === null) return
-    const abort = shakeHands(raw, context, terms, {
-      secured(socket) {
+    const abort = begin({
+      secured(secured) {
         release()
-        done(socket)
+        done(secured)
       },
       failed: ({ level, text }) => {
         release()

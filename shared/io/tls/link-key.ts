@@ -4,7 +4,7 @@
  * than that hash. So each side proves that it knows the secret, and a rotation renews the key.
  */
 import { createHash, createHmac } from 'node:crypto'
-import type { ConnectionOptions, SecureContext, TlsOptions } from 'node:tls'
+import type { ConnectionOptions, SecureContext } from 'node:tls'
 
 /** One character per byte. */
 export type LinkLogin = readonly [user: string, password: string]
@@ -19,13 +19,16 @@ export const LINK_ANSWER = '+ENCRYPTS\r\n'
 /** With the tag, a longer name would exceed OpenSSL's limit on an identity. */
 const USER_MAX = 100
 
+/** OpenSSL ties a key from a callback to SHA-256. */
+export const LINK_SUITE = 'TLS_AES_128_GCM_SHA256'
+
 let context: SecureContext | undefined
 
-/** For both sides. OpenSSL ties a key from a callback to SHA-256. */
+/** For both sides, in a process that uses Node's TLS. */
 export function linkContext(): SecureContext {
   return (context ??= process
     .getBuiltinModule('node:tls')
-    .createSecureContext({ minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256', ca: [] }))
+    .createSecureContext({ minVersion: 'TLSv1.3', ciphers: LINK_SUITE, ca: [] }))
 }
 
 function derive(hash: string, purpose: 'key' | 'tag'): Buffer {
@@ -42,7 +45,9 @@ export function keyedBy([user, password]: LinkLogin): ConnectionOptions {
   const hash = createHash('sha256').update(password, 'latin1').digest('hex')
   const identity = `${tagOf(hash)} ${/^[!-~]*$/.test(user) ? user.slice(0, USER_MAX) : ''}`
   return {
-    secureContext: linkContext(),
+    get secureContext() {
+      return linkContext()
+    },
     pskCallback: () => ({ psk: derive(hash, 'key'), identity }),
     // Node calls this only if the peer has ignored the key, and shown a certificate.
     checkServerIdentity: () => new Error('the peer does not know the key'),
@@ -50,8 +55,8 @@ export function keyedBy([user, password]: LinkLogin): ConnectionOptions {
 }
 
 /** The callback of the side that accepts. */
-export function keyFinder(hashesOf: HashesOf, unknown?: () => void): NonNullable<TlsOptions['pskCallback']> {
-  return (_, identity) => {
+export function keyFinder(hashesOf: HashesOf, unknown?: () => void): (identity: string) => Buffer | null {
+  return identity => {
     const [tag, user = ''] = identity.split(' ')
     const hash = Iterator.from(hashesOf(user)).find(each => tagOf(each) === tag)
     if (hash !== undefined) return derive(hash, 'key')

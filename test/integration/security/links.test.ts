@@ -132,6 +132,62 @@ test('a certificate is no substitute for the key, even a trusted one', async () 
   await expect(Conversation.open(peer, 60_000, ['', SECRET], { ...keyed, ca: pem('cert') })).rejects.toThrow(
     'does not know the key',
   )
+  const replica = await startHoldfast({ args: NODE })
+  let secured = 0
+  impostor.on('secureConnection', () => secured++)
+  await ask(replica, AUTH, `REPLICAOF 127.0.0.1 ${peer.port}`)
+  await replica.says(/certificate verify failed; the peer lacks encrypt-links/)
+  expect(secured).toBe(0)
+})
+
+test.each(['1', '0'])(
+  'large values pass to a replica with HOLDFAST_EVENT_LOOP=%s, and from it',
+  async loop => {
+    const fill = (key: string) => `EVAL redis.call('SET',KEYS[1],string.rep('0123456789a',6e5)) 1 ${key}`
+    const args = [...NODE, ...SHARING]
+    const first = await startHoldfast({ args })
+    const second = await startHoldfast({ args, env: { HOLDFAST_EVENT_LOOP: loop } })
+    const third = await startHoldfast({ args })
+    await ask(first, AUTH, fill('synced'))
+    await ask(second, AUTH, `REPLICAOF 127.0.0.1 ${first.port}`)
+    await ask(third, AUTH, `REPLICAOF 127.0.0.1 ${second.port}`)
+    await expect.poll(() => ask(third, AUTH, 'DBSIZE')).toBe(1)
+    await ask(first, AUTH, fill('streamed'))
+    const sum = (of: ServerProcess) =>
+      ask(
+        of,
+        AUTH,
+        "EVAL_RO return(redis.sha1hex(table.concat(redis.call('MGET',unpack(KEYS))))) 2 synced streamed",
+      )
+    const wanted = await sum(first)
+    expect(wanted).toMatch(/^[0-9a-f]{40}$/)
+    await expect.poll(() => sum(third)).toBe(wanted)
+  },
+)
+
+test('a changed byte ends the link, and is not applied', async () => {
+  let isChanging = false
+  const tap = createServer(near => {
+    const far = connect(primary.port, '127.0.0.1')
+    far.on('data', (bytes: Buffer) => {
+      if (isChanging && bytes.length > 1000) {
+        bytes[500] ^= 1
+        isChanging = false
+      }
+      near.write(bytes)
+    })
+    for (const end of [near, far])
+      end.on('error', () => {}).on('close', () => [near, far].map(s => s.destroy()))
+    near.pipe(far)
+  })
+  onTestFinished(() => void tap.close())
+  const replica = await startHoldfast({ args: [...NODE, ...SHARING] })
+  await ask(replica, AUTH, `REPLICAOF 127.0.0.1 ${portOf(await listening(tap))}`)
+  await expect.poll(() => ask(replica, AUTH, 'INFO replication')).toContain('master_link_status:up')
+  isChanging = true
+  await ask(primary, AUTH, `SET changed ${'x'.repeat(2000)}`)
+  await replica.says(/Successful partial resynchronization/)
+  await expect.poll(() => ask(replica, AUTH, 'GET changed')).toBe('x'.repeat(2000))
 })
 
 test('a node does not fall back to plain text, and a tool can ask who encrypts', async () => {
