@@ -1,4 +1,4 @@
-// The rows with many connections, which only `holdfast up` takes part in. Each starts its own appliances.
+// The rows that only `holdfast up` takes part in. Each starts its own appliances.
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { env, isolation } from '../../lab/sandbox.ts'
 import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { startUp } from './deployments.ts'
+import { encryptedLinks } from './links.ts'
 import type { Figures } from './loads.ts'
 
 const CROWD = 5000
@@ -62,4 +63,5 @@ async function shortConnections(cli: string): Promise<Figures> {
 export const crowds: Record<string, (cli: string) => Promise<Figures>> = {
   'tls-failover': tlsFailover,
   'short-connections': shortConnections,
+  'encrypted-links': encryptedLinks,
 }

@@ -154,6 +154,15 @@ export const atRest: Row = async deployment => {
   }
 }
 
+/** It follows the loads of a run. The data that they have left is a part of the figure. */
+export const afterLoad: Row = async deployment => {
+  const rested = sleep(60_000)
+  return async () => {
+    await rested
+    return split('memory, MB', byKind(deployment, pssBytes), 1e6)
+  }
+}
+
 const small: Shape = { pipeline: 1, keyspace: 10_000, valueBytes: 64 }
 
 export const paced: Row = async deployment => {

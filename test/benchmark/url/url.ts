@@ -10,7 +10,7 @@ import { markdownTable, median } from '../table.ts'
 import { ratios, ratioText, spreadOf } from '../verdict.ts'
 import { crowds } from './crowds.ts'
 import { type Deployment, ON_RECEIPT, startUp, startValkey, startWithTls } from './deployments.ts'
-import { application, atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
+import { afterLoad, application, atRest, type Figures, loads, paced, type Round, type Row } from './loads.ts'
 import { type Shape, shapes, syncedShapes } from './shapes.ts'
 import { summary } from './summary.ts'
 
@@ -46,7 +46,7 @@ const rowsOf = (table: Record<string, Shape>) =>
 
 const groups: Group[] = [
   { start: startUnsynced, rows: { rest: atRest }, isAlone: true },
-  { start: startUnsynced, rows: { ...loads, ...rowsOf(shapes) } },
+  { start: startUnsynced, rows: { ...loads, ...rowsOf(shapes), 'after-load': afterLoad } },
   { start: startSynced, rows: rowsOf(syncedShapes) },
   { start: startWithTls, rows: { 'paced-tls': paced } },
 ]
