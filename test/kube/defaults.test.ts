@@ -20,9 +20,9 @@ test('a connection outlasts the kill of the primary', async () => {
   expect(met).toEqual({ wrong: [], closed: 0 })
 })
 
-test('a rolling update of the proxies loses and doubles nothing', async () => {
-  const { wrong, closed } = await countDuring(release, 'restart', () => replaceProxies(release))
-  expect([wrong, closed > 0]).toEqual([[], true])
+test('a rolling update of the proxies loses and doubles nothing, and ioredis moves by itself', async () => {
+  const met = await countDuring(release, 'restart', () => replaceProxies(release))
+  expect(met).toEqual({ wrong: [], closed: 0 })
 })
 
 test('upgrades and a rollback replace no pod', async () => {

@@ -1805,7 +1805,7 @@
         annotations:
           checksum/config: 81f254c40ce59bb0a80fdee2582c79f8612480bac35aef7b68e2555e1c2504f5
       spec:
-        terminationGracePeriodSeconds: 110
+        terminationGracePeriodSeconds: 170
         serviceAccountName: holdfast
         automountServiceAccountToken: false
         enableServiceLinks: false
@@ -1918,6 +1918,8 @@
                 value: holdfast-data.default.svc.cluster.local
               - name: HOLDFAST_PORT
                 value: "6379"
+              - name: HOLDFAST_RELIEF_SECONDS
+                value: "60"
               - name: HOLDFAST_FOUND_WITHIN_SECONDS
                 value: "35"
               - name: HOLDFAST_ROLE_LABEL
