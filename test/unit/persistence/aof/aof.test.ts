@@ -34,15 +34,13 @@ describe('when it is safe', () => {
     const it = AofRoom.started(undefined, { appendfsync: 'always' })
     it.say('SET', 'a', 1)
     it.say('GET', 'a')
-    expect(it.heard()).toBe('')
-    it.step()
     it.say('SET', 'b', 1)
     it.say('SET', 'c', 1)
-    expect(it.heard()).toBe('')
     // The first sync includes the checksum file.
-    it.steps(2)
-    expect(it.heard()).toBe(`${OK}$1\r\n1\r\n`)
     it.step()
+    expect(it.heard()).toBe('')
+    it.step()
+    expect([it.heard(), it.aof.syncsPending]).toEqual([`${OK}$1\r\n1\r\n`, 1])
     it.step()
     expect(it.heard()).toBe(OK + OK)
     it.say('GET', 'a')
@@ -108,9 +106,7 @@ describe('when it is safe', () => {
     const it = AofRoom.started(undefined, { appendfsync: 'always', 'no-appendfsync-on-rewrite': 'yes' })
     it.room.server.keyspace.snapshotRunning = true
     it.say('SET', 'a', 1)
-    expect(it.heard()).toBe('')
-    it.step()
-    expect([it.heard(), it.aof.syncsPending]).toEqual([OK, 0])
+    expect([it.heard(), it.aof.waiting, it.aof.syncsPending]).toEqual([OK, 0, 0])
     it.room.server.keyspace.snapshotRunning = false
     it.pass(100)
     it.settle()
@@ -120,9 +116,12 @@ describe('when it is safe', () => {
   test('another policy lets go of what waits', () => {
     const it = AofRoom.started(undefined, { appendfsync: 'always' })
     it.say('SET', 'a', 1)
+    it.say('SET', 'b', 1)
     it.room.server.store.set([['appendfsync', 'everysec']])
-    it.step()
-    expect(it.heard()).toBe(OK)
+    // The first sync ends, and the second write needs none.
+    it.steps(3)
+    expect([it.heard(), it.aof.syncsPending]).toEqual([OK + OK, 0])
+    expect(it.room.server.confirmation.synced).toBeLessThan(it.room.server.replicationLog.end)
   })
 })
 
