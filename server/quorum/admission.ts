@@ -17,6 +17,9 @@ import type { Replication } from '../replication/replication.ts'
 
 const CHANGES = flagBit.write | flagBit.may_replicate
 const DATA = READS | CHANGES
+const OF_ALL_KEYS = flagBit.admin | flagBit.readonly
+/** PROXY, which begins each connection at the URL, has the second flag. */
+const BRIEF = flagBit.fast | flagBit.skip_slowlog
 const OF_REPLICATION = clientState.master | clientState.replica
 /** Their effect is in the record of the shard. */
 const OF_SLOTS = /^cluster\|(setslot|flushslots|(add|del)slots(range)?)$/
@@ -182,7 +185,8 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
       flags |= flagBit.write
     }
     if (client.has(OF_REPLICATION)) return null
-    if ((flags & (flagBit.admin | flagBit.readonly)) !== 0 && !entry.keys.any) this.mayStall()
+    if (entry.name === 'exec' ? client.queue?.some(each => mayTakeLong(each.entry)) : mayTakeLong(entry))
+      this.mayStall()
     // A transaction that is aborted shows that a watched key has changed.
     if ((flags & DATA) === 0 && (entry.name !== 'exec' || client.watched === null)) return null
     if ((flags & READS) !== 0) this.commit.unreadMs = 0
@@ -243,6 +247,11 @@ export class QuorumAdmission implements QuorumCheck, CommitRule {
     else if ((entry.flags & READS) !== 0)
       client.awaited = Math.max(client.awaited, changes.shownBy(entry, args))
   }
+}
+
+/** Such as KEYS or SAVE: its work is not limited to keys that it names. */
+function mayTakeLong({ flags, keys }: CommandEntry): boolean {
+  return !keys.any && (flags & OF_ALL_KEYS) !== 0 && (flags & BRIEF) === 0
 }
 
 /** A script that does not declare writes is judged by the commands that it calls. */

@@ -13,7 +13,6 @@ import type { Quorum } from './quorum.ts'
 export class MemberAck {
   private readonly quorum: Quorum
   private readonly peer: ReplicaPeer
-  private readonly synced: number
   private readonly hasReaders: boolean
   private readonly event: {
     readonly type: 'confirmation'
@@ -26,13 +25,12 @@ export class MemberAck {
   }
   private readonly repetition: Repetition | null
 
-  /** `offsets` are the indexes of its first offset and of the one after RECEIVED; none if it lacks that. */
-  constructor(quorum: Quorum, peer: ReplicaPeer, args: Args, offsets: number[], synced: number) {
+  /** `offsets` are the indexes of the words after ACK, FACK if it has that, and RECEIVED; none without the last. */
+  constructor(quorum: Quorum, peer: ReplicaPeer, args: Args, offsets: number[]) {
     const at = args.argc - 6
     const readers = args.integer(at + 5)
     this.quorum = quorum
     this.peer = peer
-    this.synced = synced
     this.hasReaders = readers !== Readers.none
     this.event = {
       type: 'confirmation',
@@ -43,7 +41,7 @@ export class MemberAck {
       level: args.integer(at + 4) as Level,
       waiting: readers === Readers.waiting,
     }
-    const isRepeatable = offsets.length === 2 && args.end > args.start
+    const isRepeatable = offsets.length > 0 && args.end > args.start
     this.repetition = isRepeatable ? new Repetition(args, [...offsets, at + 3]) : null
   }
 
@@ -67,8 +65,9 @@ export class MemberAck {
     client.lastInteraction = server.keyspace.state.now
     client.commandsRun++
     server.stats.netIn += n
-    replication.primary.acknowledge(peer, numbers[0]!, this.synced, numbers[1]!)
-    this.event.offset = numbers[2]!
+    const last = numbers.length - 1
+    replication.primary.acknowledge(peer, numbers[0]!, peer.hasFile ? numbers[1]! : 0, numbers[last - 1]!)
+    this.event.offset = numbers[last]!
     this.confirm()
     return true
   }

@@ -171,3 +171,20 @@ test.each(['PING', 'QUIT', 'BLPOP list 0'])(
     expect(entries()).toEqual([0, 0, 0])
   },
 )
+
+test.each([
+  ['a transaction that reads', ['MULTI', 'GET k', 'INCR n', 'EXEC'], false],
+  ['a new connection', ['INCR n'], true],
+])('%s causes no heartbeat', (_, lines, reconnects) => {
+  const it = start()
+  const heard = it.servers[1].node.replication.wiring.engine.commands.get('replconf')!
+  let client = it.connect()
+  const [before, since] = [heard.calls, it.world.time.now]
+  for (let i = 0; i < 100; i++) {
+    if (reconnects) client = it.connect()
+    for (const line of lines) client.ask(line)
+  }
+  const [during, ms] = [heard.calls - before, it.world.time.now - since]
+  it.world.run(ms)
+  expect(during - (heard.calls - before - during), 'beyond those at rest').toBeLessThan(10)
+})

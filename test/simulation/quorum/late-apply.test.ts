@@ -186,6 +186,16 @@ describe('the leader', () => {
     expect(turnsFor(100, pair()), 'turns for 100 writes').toBeLessThan(120)
   })
 
+  test('parses no ACK of a member that syncs each write', () => {
+    const made = pair('quorum-writes durable')
+    const { calls } = made.primary.node.replication.wiring.engine.commands.get('replconf')!
+    turnsFor(100, made)
+    expect(made.primary.node.server.confirmation.quorumSyncs).toBe(true)
+    expect(made.primary.node.replication.wiring.engine.commands.get('replconf')!.calls - calls).toBeLessThan(
+      20,
+    )
+  })
+
   test('takes no repeated ACK from a user that has lost its rights', () => {
     const made = pair('user copy on >secret +psync +replconf +ping\nmasteruser copy\nmasterauth secret')
     const { it, primary, writer } = made
