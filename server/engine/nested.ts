@@ -153,6 +153,7 @@ export class Nested {
       if (client.has(MUTED) && !reply.muted) reply.mute()
       const refusal = client.has(clientState.limited) ? this.forbidden(client, entry, args) : null
       const before = reply.errors
+      if (client.has(clientState.master)) this.yields.precede(entry, args)
       if (client.has(clientState.master) && this.yields.concerns(args)) this.runForYield(client, entry, args)
       else if (refusal === null) engine.call(client, entry, args)
       else {

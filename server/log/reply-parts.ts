@@ -7,6 +7,7 @@ import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { viewOf } from '../../shared/bytes/view.ts'
 import { RECORDED_REPLY_MAX } from '../../shared/resp/proxy-protocol.ts'
+import { PostponedParts } from './postponed-parts.ts'
 
 /** See recipe.ts. The first two are in logs; a reader passes over kinds that it does not know. */
 export const PART = {
@@ -55,30 +56,39 @@ function numberAt(view: DataView, part: number): number {
   return view.getUint16(part + 1) * 2 ** 32 + view.getUint32(part + 3)
 }
 
+interface Kept {
+  /** Yields and recipes. */
+  readonly queue: ByteQueue
+  /** The request of the last part, and the size of its yields if it has no recipe. */
+  number: number
+  unusedBytes: number
+}
+
 export class ReplyParts {
-  /** The yields and recipes of each session; the one that has not written for longest is the first. */
-  readonly sessions: Map<string, ByteQueue> = new Map()
+  /** The one that has not written for longest is the first. */
+  readonly sessions: Map<string, Kept> = new Map()
+  /** They follow what `sessions` has of the same session. */
+  readonly postponed: PostponedParts = new PostponedParts()
   private bytes = 0
   private bytesMax = BYTES_MAX
-  /** The session and request of the last part, and the size of that request's yields if it has no recipe. */
+  /** The session of the last part. */
   private latest = ''
-  private number = 0
-  private unusedBytes = 0
 
   add(id: string, kind: number, number: number, fill: (to: ByteQueue) => void): void {
     const { sessions } = this
-    if (id !== this.latest || number !== this.number) this.dropUnused()
-    const queue = sessions.get(id) ?? new ByteQueue(true)
+    const kept = sessions.get(id) ?? { queue: new ByteQueue(true), number, unusedBytes: 0 }
+    const { queue } = kept
+    if (number !== kept.number) dropUnused(kept)
     if (id !== this.latest) sessions.delete(id)
     this.latest = id
-    sessions.set(id, queue)
+    sessions.set(id, kept)
     this.bytes -= queue.buf.length
     const before = queue.length
     addPart(queue, kind, number, fill)
     this.bytes += queue.buf.length
-    this.number = number
-    this.unusedBytes = kind === PART.yield ? this.unusedBytes + queue.length - before : 0
-    if (queue.length > SESSION_BYTES_MAX) this.delete(id)
+    kept.number = number
+    kept.unusedBytes = kind === PART.yield ? kept.unusedBytes + queue.length - before : 0
+    if (queue.length > SESSION_BYTES_MAX) this.drop(id)
     this.limitTo(this.bytesMax)
   }
 
@@ -86,38 +96,46 @@ export class ReplyParts {
   limitTo(bytes: number): void {
     const { sessions } = this
     this.bytesMax = Math.min(bytes, BYTES_MAX)
-    while (this.bytes > this.bytesMax && sessions.size > 1) this.delete(sessions.keys().next().value!)
-  }
-
-  /** A script's reads are named before anybody knows that its reply is small. */
-  private dropUnused(): void {
-    if (this.unusedBytes > 0) this.sessions.get(this.latest)!.dropLast(this.unusedBytes)
-    this.unusedBytes = 0
+    while (this.bytes > this.bytesMax && sessions.size > 1) this.drop(sessions.keys().next().value!)
   }
 
   /** At the end of a transaction: drops those of the requests up to a number. */
   trim(id: string, upTo: number): void {
-    this.dropUnused()
-    const queue = this.sessions.get(id)
-    if (queue === undefined) return
-    const { buf } = queue
-    while (queue.length > 0 && numberAt(buf.view, queue.start) <= upTo)
-      queue.drop(HEAD_BYTES + buf.view.getUint32(queue.start + 7))
+    const { postponed, sessions } = this
+    if (postponed.count > 0) postponed.trim(id, upTo)
+    const kept = sessions.size > 0 ? sessions.get(id) : undefined
+    if (kept === undefined) return
+    if (kept.number <= upTo || !postponed.sessions.has(id)) dropUnused(kept)
+    const { queue } = kept
+    const { view } = queue.buf
+    while (queue.length > 0 && numberAt(view, queue.start) <= upTo)
+      queue.drop(HEAD_BYTES + view.getUint32(queue.start + 7))
     assert(queue.length >= 0, 'a session holds whole parts')
-    if (queue.length === 0) this.delete(id)
+    if (queue.length === 0) this.drop(id)
   }
 
   delete(id: string): void {
-    const queue = this.sessions.get(id)
+    this.postponed.take(id)
+    this.drop(id)
+  }
+
+  private drop(id: string): void {
+    const queue = this.sessions.get(id)?.queue
     this.bytes -= queue?.buf.length ?? 0
     queue?.dispose()
     this.sessions.delete(id)
-    if (id === this.latest) this.unusedBytes = 0
     assert(this.sessions.size > 0 || this.bytes === 0, 'the sum follows the sessions')
   }
 
   clear(): void {
+    for (const id of this.postponed.sessions.keys()) this.postponed.take(id)
     this.sessions.clear()
-    this.bytes = this.unusedBytes = 0
+    this.bytes = 0
   }
+}
+
+/** A script's reads are named before anybody knows that its reply is small. */
+function dropUnused(kept: Kept): void {
+  if (kept.unusedBytes > 0) kept.queue.dropLast(kept.unusedBytes)
+  kept.unusedBytes = 0
 }

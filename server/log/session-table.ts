@@ -223,7 +223,7 @@ export class SessionTable {
       this.bytes -= entry.bytes.buf.length
       if (first !== entry.last + 1) entry.restart(first - 1)
       entry.trim(acked)
-      if (this.parts.sessions.size > 0) this.parts.trim(id, first === 0 ? Number.POSITIVE_INFINITY : acked)
+      this.parts.trim(id, first === 0 ? Number.POSITIVE_INFINITY : acked)
       entry.bytes.append(buf, start, end)
       entry.offset = offset
       if (entry.fingerprints.length > 0) entry.fingerprints.length = 0

@@ -31,7 +31,7 @@ export class PlainWrites {
       const entry = this.passCommand(bytes, n) ? this.commands.find(args) : null
       if (entry === null || !entry.takes(args.argc)) return false
       if (entry.name === (inTransaction ? 'exec' : 'multi')) inTransaction = !inTransaction
-      else if (entry.name === 'ping' ? controlKind(args) !== 'proxy' : !writesKeys(entry)) return false
+      else if (entry.name === 'ping' ? !isOfReplies(args) : !writesKeys(entry)) return false
     }
     return !inTransaction
   }
@@ -70,4 +70,9 @@ export class PlainWrites {
 
 function writesKeys({ flags, keys, run, subcommands }: CommandEntry): boolean {
   return (flags & flagBit.write) !== 0 && keys.any && run !== null && subcommands === null
+}
+
+function isOfReplies(args: Args): boolean {
+  const kind = controlKind(args)
+  return kind === 'proxy' || kind === 'reply'
 }

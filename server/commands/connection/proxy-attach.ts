@@ -307,7 +307,7 @@ function recover(
 
 /** Makes a session's large replies by their numbers, as far as the proxy can take them. */
 function largeReplies({ parts }: SessionTable, id: string): (n: number) => Uint8Array | null {
-  const { buf, start, end } = parts.sessions.get(id) ?? new ByteQueue()
+  const { buf, start, end } = parts.sessions.get(id)?.queue ?? new ByteQueue()
   const byNumber = new Map<number, { kind: number; body: Buffer }[]>()
   visitParts(buf, start, end, (kind, number, from, to) => {
     byNumber.getOrInsert(number, []).push({ kind, body: buf.subarray(from, to) })

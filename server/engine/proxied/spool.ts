@@ -62,7 +62,7 @@ export class Spool {
   private readonly id: string
 
   constructor(links: ProxyLinks, id: string) {
-    this.unreleasedBytes = links.server.sessionTable.parts.sessions.get(id)?.length ?? 0
+    this.unreleasedBytes = links.server.sessionTable.parts.sessions.get(id)?.queue.length ?? 0
     this.links = links
     this.id = id
   }

@@ -3,6 +3,7 @@ import type { Edit, Rule } from '../rules.ts'
 
 const REFUSALS = 'server/engine/proxied/refusals.ts'
 const RECORDER = 'server/engine/proxied/recorder.ts'
+const YIELDS = 'server/engine/proxied/yields.ts'
 
 function rule(name: string, file: string, test: string, fails: RegExp, ...off: Edit[]): Rule {
   return { name, off, scenario: [`simulation/proxy/${file}.test.ts`, test], fails }
@@ -22,6 +23,20 @@ export const rules: Rule[] = [
     'a replica has the replies that the log only names (RESP2)',
     /the log grows with GET/,
     [RECORDER, 'this.links.ctx.dirty > 0', 'false'],
+  ),
+  rule(
+    'a replica runs a postponed read before its keys change',
+    'large-replies',
+    'keeps its value after a command',
+    /the replies/,
+    [YIELDS, 'if (isRead) this.catchUpAll()', ''],
+  ),
+  rule(
+    'a replica runs the postponed reads when its link ends',
+    'large-replies',
+    'keeps its value after its expiry',
+    /the replies/,
+    [YIELDS, 'this.catchUpAll() this.link = link', 'this.link = link'],
   ),
   rule(
     'a yield must have the sum that the primary saw',

@@ -200,7 +200,57 @@ test('a replica keeps no more than the replies need', () => {
   const script = "EVAL redis.call('GET','k');return(redis.call('INCR','n')) 0"
   it.unheard(client, script, 'HGETDEL h FIELDS 4 a a a a', script, script)
   const [kept] = it.servers[1].node.server.sessionTable.parts.sessions.values()
-  expect(Math.round(kept.length / A.length)).toBe(1)
+  expect(Math.round(kept.queue.length / A.length)).toBe(1)
+})
+
+test('a replica runs no read whose reply the proxy gets', () => {
+  const it = start()
+  const client = it.connect(`SET k ${A}`)
+  const { parts } = it.servers[1].node.server.sessionTable
+  for (let i = 0; i < 20; i++) {
+    client.sendAtOnce(['MULTI', 'GET k', 'INCR n', 'EXEC'])
+    it.world.run(120)
+    expect([parts.sessions.size, parts.postponed.count > 0, parts.postponed.count < 3]).toEqual([
+      0,
+      true,
+      true,
+    ])
+  }
+})
+
+test.each([
+  ['a command', `SET k ${B}`],
+  ['a transaction', 'MULTI;SET other 1;RENAME other k;EXEC'],
+  ['a command without keys', 'SWAPDB 0 1'],
+  ['its expiry', 'PING'],
+])('a read that a replica has postponed keeps its value after %s', (_, lines) => {
+  const it = start()
+  const client = it.connect(`SET k ${A} PX 300`)
+  it.unheard(client, 'GET k', 'INCR n')
+  new VirtualClient(it.world, it.servers[0].host).sendAtOnce(lines.split(';'))
+  it.world.run(20)
+  it.failOver()
+  expect(brief(client.replies), 'the replies').toEqual(['3007:a', ':1'])
+})
+
+test('a read of a time series keeps its value after a compaction into it', () => {
+  const it = start()
+  const client = it.connect('TS.CREATE a', 'TS.CREATE b', 'TS.CREATERULE a b AGGREGATION sum 1')
+  client.ask(`TS.MADD ${many(i => `a ${i + 1} ${i}`)}`)
+  const expected = client.ask('TS.RANGE b - +')
+  it.unheard(client, 'TS.RANGE b - +', 'INCR n')
+  it.ask('TS.ADD a 1000 1')
+  it.failOver()
+  expect(client.replies[0] === expected, 'the replies').toBe(true)
+})
+
+test('a script keeps what it has popped when it changes the key of a postponed read', () => {
+  const it = start()
+  const [reader, worker] = [it.connect(`SET k ${A}`), it.connect(`RPUSH q ${B}`)]
+  it.unheard(reader, 'GET k', 'INCR n')
+  it.unheard(worker, "EVAL return{redis.call('DEL','none'),redis.call('LPOP','q'),redis.call('DEL','k')} 0")
+  it.failOver()
+  expect([brief(reader.replies), worker.replies[0]?.includes(B)]).toEqual([['3007:a', ':1'], true])
 })
 
 test('a client cannot number its requests anew', () => {
