@@ -21,7 +21,7 @@ export const limits = [
     kind: memoryOrAuto(MIB),
     default: 'auto',
     about:
-      'the memory for requests and replies, beside `maxmemory`; 0 counts them in it. `auto`: 64 MiB or 5 % ' +
+      'the memory for requests and replies, beside `maxmemory`; 0 counts them in it. `auto`: 40 MiB or 5 % ' +
       'of `maxmemory` with a `deployment-id` or behind a proxy, else 0',
   }),
   directive({ name: 'client-query-buffer-limit', kind: memory(MIB), default: '1gb' }),

@@ -45,6 +45,7 @@ export class Backpressure {
 
   /** After the replies of a turn have left. */
   endTurn(): void {
+    this.slowClients.watch()
     this.throttle.watch()
     this.budget.intake.admit()
   }

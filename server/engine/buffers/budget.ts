@@ -8,12 +8,12 @@ import type { Server } from '../server.ts'
 import { SMALL_BYTES } from './forecast.ts'
 
 /** `auto` is this much, or this part of maxmemory. The bound of docs/memory.md has room for both. */
-const AUTO_BYTES = 64 << 20
+const AUTO_BYTES = 40 << 20
 const AUTO_SHARE = 1 / 20
 /** What may be borrowed without maxmemory. */
 const BORROWED_BYTES = 1 << 30
 /** More output under way makes nothing faster. It is below the usual soft limit of a subscriber. */
-const FLOWING_BYTES = 6 << 20
+const FLOWING_BYTES = 5 << 20
 /** Replies up to this size find room when larger ones do not. */
 export const MEDIUM_BYTES: number = 64 * 1024
 const WINDOW_MAX = 256 * 1024

@@ -106,14 +106,15 @@ export class ClientBuffers {
     this.slowShared += sign * shared
   }
 
-  /** Weighs the connections that had a backlog, at most once per millisecond. */
-  recount(now: number): void {
-    if (now === this.recountedAt) return
+  /** Weighs the connections that had a backlog, at most once per millisecond. Returns whether it has. */
+  recount(now: number): boolean {
+    if (now === this.recountedAt) return false
     this.recountedAt = now
     this.slowest = 0
     for (const client of this.backlogs.keys()) this.weigh(client)
     for (const { isSlow, own, shared } of this.backlogs.values())
       if (isSlow) this.slowest = Math.max(this.slowest, own + Math.min(shared, this.clients.shares.bytes))
+    return true
   }
 
   /** The connections that may have a backlog. */

@@ -41,10 +41,21 @@ export class SlowClients {
     }
     this.starvedMs = hasQueue && budget.left <= 0 && !budget.hasAdmitted ? this.starvedMs + elapsedMs : 0
     budget.hasAdmitted = false
-    if (this.isOver || this.isStuck) {
-      for (const [client, backlog] of this.largest()) if (this.mustGo(client, backlog)) this.close(client)
-    }
+    if (this.isOver || this.isStuck) this.closeLargest()
     for (const backlog of buffers.backlogs.values()) backlog.sizeBefore = sizeOf(backlog)
+  }
+
+  /** At the end of a turn. Messages for those who do not read can add tens of megabytes between two ticks. */
+  watch(): void {
+    const { buffers, keyspace } = this.server
+    if (!buffers.isTight || !this.isOver || !buffers.recount(keyspace.state.now)) return
+    if (this.isOver) this.closeLargest(subscribed | monitor)
+  }
+
+  /** @param states only clients in one of these; 0 for all */
+  private closeLargest(states = 0): void {
+    for (const [client, backlog] of this.largest())
+      if ((states === 0 || client.has(states)) && this.mustGo(client, backlog)) this.close(client)
   }
 
   private get isOver(): boolean {

@@ -117,6 +117,21 @@ for (const way of ['through the proxy', 'at the primary']) {
     expect(it.named()).toMatch(/forgotten in monitor.* was closed/)
   })
 
+  test(`subscribers ${way} that do not read are closed before a flood exceeds the budget`, () => {
+    const it = startCache(way, 1)
+    const [[publisher], subscribers] = [it.crowd(1), it.crowd(3, 'SUBSCRIBE news')]
+    for (const { socket } of subscribers) socket.pause(true)
+    const flood = (length: number) => {
+      publisher.write(request(['PUBLISH', 'news', 'm'.repeat(1000)]).repeat(length))
+      it.repliesOf([publisher], length)
+    }
+    for (let n = 0; n < 200 && it.server.buffers.output < MIB / 4; n++) flood(20)
+    it.world.run(300)
+    for (let n = 0; n < 100; n++) flood(20)
+    expect(it.losses()).toEqual({ keys: 0, clients: 3 })
+    expect(it.peak / MIB).toBeLessThan(1.35)
+  })
+
   test(`slow readers ${way} wait and are named, and others are served`, () => {
     const it = startCache(way, 20_000)
     const [other, ...slow] = it.crowd(6, 'CLIENT SETNAME app')
