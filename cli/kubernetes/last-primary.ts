@@ -139,11 +139,12 @@ export async function showingNote<T>(pod: Pod, address: string, wait: () => Prom
   const hashes = [pod.password, ...(pod.passwords ?? [])]
     .flatMap(password => [password, nodeSecretOf({ ...pod, password })])
     .map(secret => hashOf(Buffer.from(secret)))
+  const findKey = keyFinder(() => hashes)
+  const pskCallback = (_: unknown, identity: string): Buffer | null => findKey(identity)
   const screen = (raw: Socket): void => {
     awaitOpening(raw, ANSWER_MS.quick, opening => {
       if (opening === 'plain') answer(raw.resume())
       if (opening !== 'encrypted') return
-      const pskCallback = (_: unknown, identity: string): Buffer | null => keyFinder(() => hashes)(identity)
       const options = { isServer: true, secureContext: linkContext(), pskCallback }
       answer(new tls.TLSSocket(raw, options))
     })

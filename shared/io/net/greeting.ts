@@ -16,25 +16,26 @@ export class Greeting {
   private readsLeft = READS_MAX
   private servedAt: number | null = null
   private held: Buffer | null = null
+  private isOver = false
 
   constructor(deliver: (bytes: Uint8Array, n: number) => void) {
     this.deliver = deliver
   }
 
-  /** Takes `bytes[0, n)`. False if the greeting is over: then all earlier bytes have been delivered. */
-  takes(bytes: Uint8Array, n: number): boolean {
+  /** Delivers `bytes[0, n)`: at once if the greeting is over, and otherwise in its turn. */
+  receive(bytes: Uint8Array, n: number): void {
+    if (this.isOver) return this.deliver(bytes, n)
     const { held, servedAt } = this
     const hasPaused = servedAt !== null && performance.now() - servedAt > PAUSE_MS
     if (n + (held?.length ?? 0) > BYTES_MAX || (held === null && (this.readsLeft === 0 || hasPaused))) {
       this.flush()
-      return false
-    }
-    if (held === null && greetings.admits()) this.serve(bytes, n)
+      this.isOver = true
+      this.deliver(bytes, n)
+    } else if (held === null && greetings.admits()) this.serve(bytes, n)
     else {
       this.held = Buffer.concat([...(held === null ? [] : [held]), bytes.subarray(0, n)])
       greetings.defer(this.flush)
     }
-    return true
   }
 
   /** Whether bytes wait. If so, `then` is called when they have been delivered. */

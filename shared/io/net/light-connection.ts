@@ -10,7 +10,7 @@ import type { EventLoop, Watcher } from '../loop/event-loop.ts'
 import { depart } from './closing.ts'
 import { Connection } from './connection.ts'
 import { Greeting } from './greeting.ts'
-import { READS_MAX } from './socket-reader.ts'
+import { readOn } from './socket-reader.ts'
 import { writeToDescriptor } from './write-now.ts'
 
 export class LightConnection implements Incoming, Watcher {
@@ -20,7 +20,7 @@ export class LightConnection implements Incoming, Watcher {
   private readonly loop: EventLoop
   private full: Connection | null = null
   private events: ConnectionEvents | null = null
-  private greeting: Greeting | null = new Greeting((bytes, n) => this.events?.data(bytes, n))
+  private readonly greeting = new Greeting((bytes, n) => this.events?.data(bytes, n))
   private readonly afterClose: (() => void)[] = []
   private isWatched = false
   private hasPeerEnded = false
@@ -56,7 +56,7 @@ export class LightConnection implements Incoming, Watcher {
     this.events = events
     if (this.full !== null) {
       const data = (bytes: Uint8Array, n: number): void => {
-        this.greeting?.flush()
+        this.greeting.flush()
         events.data(bytes, n)
       }
       this.full.open({ data, ended: () => this.leave(), closed: () => this.tellClosed() })
@@ -66,21 +66,20 @@ export class LightConnection implements Incoming, Watcher {
 
   readable(isBroken: boolean): void {
     const { fd, loop } = this
-    let n = isBroken ? -1 : loop.read(fd)
-    if (n < 0) return void this.grow()
-    if (n === 0) return this.peerEnded()
-    for (let left = READS_MAX - 1; n > 0; left--) {
-      if (!this.greeting?.takes(loop.buffer, n)) {
-        this.greeting = null
-        this.events?.data(loop.buffer, n)
-      }
-      n = n === loop.buffer.length && left > 0 && this.isWatched ? loop.read(fd) : 0
-    }
+    const n = isBroken ? -1 : loop.read(fd)
+    if (n < 0) this.grow()
+    else if (n === 0) this.peerEnded()
+    else readOn(loop, fd, n, this)
+  }
+
+  take(bytes: Uint8Array, n: number): boolean {
+    this.greeting.receive(bytes, n)
+    return this.isWatched
   }
 
   private peerEnded(): void {
     this.unwatch()
-    if (this.greeting?.delays(() => this.peerEnded())) return
+    if (this.greeting.delays(() => this.peerEnded())) return
     this.loop.soon(() => this.full !== null || this.leave() || this.end())
   }
 
@@ -88,7 +87,7 @@ export class LightConnection implements Incoming, Watcher {
   private leave(): boolean {
     if (this.hasPeerEnded) return true
     this.hasPeerEnded = true
-    this.greeting?.flush()
+    this.greeting.flush()
     return this.events?.ended?.() === true
   }
 
@@ -157,7 +156,7 @@ export class LightConnection implements Incoming, Watcher {
   }
 
   private tellClosed(): void {
-    this.greeting?.flush()
+    this.greeting.flush()
     const { events } = this
     this.events = null
     events?.closed()

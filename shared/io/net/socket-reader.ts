@@ -9,7 +9,19 @@ import { setPaused } from './pausing.ts'
 import type { Reader } from './read-into.ts'
 
 /** In one round, as in Node's loop. */
-export const READS_MAX = 32
+const READS_MAX = 32
+
+interface Taker {
+  /** Returns whether the descriptor may be read again. */
+  take(bytes: Uint8Array, n: number): boolean
+}
+
+/** Passes on the `first` bytes, which the loop has just read, and those of further reads. */
+export function readOn(loop: EventLoop, fd: number, first: number, taker: Taker): void {
+  // A full buffer means that more is probably waiting. If not, or at the end, the next round finds out.
+  for (let n = first, left = READS_MAX - 1; n > 0; left--)
+    n = taker.take(loop.buffer, n) && n === loop.buffer.length && left > 0 ? loop.read(fd) : 0
+}
 
 export class SocketReader implements Watcher {
   /** Null while Node's socket reads, which passes its bytes to the same `Reader`. */
@@ -53,13 +65,14 @@ export class SocketReader implements Watcher {
 
   readable(isBroken: boolean): void {
     const loop = this.loop!
-    let n = isBroken ? 0 : loop.read(this.fd)
-    if (n <= 0) return this.handBack()
-    // A full buffer means that more is probably waiting. If not, or at the end, the next round finds out.
-    for (let left = READS_MAX - 1; n > 0; left--) {
-      this.read(loop.buffer, n)
-      n = n === loop.buffer.length && left > 0 && this.isWatched ? loop.read(this.fd) : 0
-    }
+    const n = isBroken ? 0 : loop.read(this.fd)
+    if (n > 0) readOn(loop, this.fd, n, this)
+    else this.handBack()
+  }
+
+  take(bytes: Uint8Array, n: number): boolean {
+    this.read(bytes, n)
+    return this.isWatched
   }
 
   private unwatch(): void {

@@ -68,6 +68,18 @@ function isAbandoned(raw: Socket): boolean {
   return opening[0] === HANDSHAKE
 }
 
+/** Why a handshake fails, if it is not for what the peer has sent. */
+export const REASONS = {
+  late: (seconds: number): string => `no TLS handshake within ${seconds} seconds`,
+  closed: 'closed during the TLS handshake',
+  crowded: 'max number of clients reached',
+} as const
+
+export function failureAt(addr: string, laddr: string, reason: string, isUsual: boolean): HandshakeFailure {
+  const text = `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`
+  return { level: isUsual ? 'verbose' : 'warning', text }
+}
+
 /** Returns a function that makes the handshake fail, if it has not ended. */
 export function shakeHands(
   raw: Socket,
@@ -88,20 +100,16 @@ export function shakeHands(
     return true
   }
   const report = (reason: string, isUsual = false): void => {
-    if (!settle()) return
-    outcomes.failed({
-      level: isUsual ? 'verbose' : 'warning',
-      text: `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`,
-    })
+    if (settle()) outcomes.failed(failureAt(addr, laddr, reason, isUsual))
   }
   // The checks of a load balancer connect and leave without a word.
   const fail = (reason: string, isUsual = raw.bytesRead === 0): void => {
     report(reason, isUsual)
     outermost.destroy()
   }
-  const timer = setTimeout(fail, seconds * 1000, `no TLS handshake within ${seconds} seconds`).unref()
+  const timer = setTimeout(fail, seconds * 1000, REASONS.late(seconds)).unref()
   const closed = (): void => {
-    if (pending) fail('closed during the TLS handshake')
+    if (pending) fail(REASONS.closed)
   }
   const answer = (): void => {
     if (raw.destroyed) return
@@ -136,7 +144,7 @@ export function shakeHands(
     hellos.defer(answer)
   })
   return () => {
-    if (pending) fail('max number of clients reached', true)
+    if (pending) fail(REASONS.crowded, true)
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { Connection } from '../net/connection.ts'
 import { failureOf } from '../net/dial.ts'
-import { type Outcomes, shakeHands } from './handshake.ts'
+import { failureAt, type Outcomes, REASONS, shakeHands } from './handshake.ts'
 import { linkContext } from './link-key.ts'
 import { ownCipher } from './own-cipher.ts'
 
@@ -30,14 +30,13 @@ export function shakeByKey(
     if (!isPending) return
     isPending = false
     clearTimeout(timer)
-    const text = `Error accepting a client connection: ${reason} (addr=${addr} laddr=${laddr})`
-    failed({ level: isUsual ? 'verbose' : 'warning', text })
+    failed(failureAt(addr, laddr, reason, isUsual))
     socket.destroy()
   }
-  const timer = setTimeout(fail, seconds * 1000, `no TLS handshake within ${seconds} seconds`, false).unref()
+  const timer = setTimeout(fail, seconds * 1000, REASONS.late(seconds), false).unref()
   // While a process stalls, its peers give up one after the other.
   socket.on('error', error => fail(failureOf(error), !('library' in error)))
-  socket.once('close', () => fail('closed during the TLS handshake', true))
+  socket.once('close', () => fail(REASONS.closed, true))
   connection.encrypt(
     new Cipher(socket, findKey, () => {
       isPending = false
@@ -46,5 +45,5 @@ export function shakeByKey(
       secured(connection)
     }),
   )
-  return () => fail('max number of clients reached', true)
+  return () => fail(REASONS.crowded, true)
 }

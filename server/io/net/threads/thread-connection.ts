@@ -52,8 +52,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   private events: ConnectionEvents | null = null
   /** Gets what arrives; null before `open` and after `end`. */
   private reader: ConnectionEvents | null = null
-  /** Null when it is over. */
-  private greeting: Greeting | null = new Greeting((bytes, n) => this.reader?.data(bytes, n))
+  private readonly greeting = new Greeting((bytes, n) => this.reader?.data(bytes, n))
   protected writable = true
   /** Bytes that the thread was given and has not reported as accepted by the system. */
   private underWay = 0
@@ -77,9 +76,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
   // From the thread -----------------------------------------------------------------------------------------
 
   received(chunk: Uint8Array, n: number): void {
-    if (this.greeting?.takes(chunk, n)) return
-    this.greeting = null
-    this.reader?.data(chunk, n)
+    this.greeting.receive(chunk, n)
   }
 
   /** The system has accepted `bytes` more; `stalled`: the rest waits for the peer. */
@@ -97,7 +94,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
 
   /** The peer has closed its side. As with `Connection`, the replies of this turn still leave. */
   peerEnded(): void {
-    if (!this.greeting?.delays(() => this.peerEnded())) setImmediate(() => this.leave())
+    if (!this.greeting.delays(() => this.peerEnded())) setImmediate(() => this.leave())
   }
 
   /** The socket is closed, and the number of this connection may be given to another. */
@@ -105,7 +102,7 @@ export class ThreadConnection extends HoldingConnection implements Accepted {
     // Its thread may be gone, so no reply is sent.
     this.isClosed = true
     this.writable = false
-    this.greeting?.flush()
+    this.greeting.flush()
     this.shut()
     this.gone()
     for (const act of this.afterClose.splice(0)) act()
