@@ -27,31 +27,42 @@ export function publishingNames(store: ConfigStore): string[] {
 /** @param log whole requests */
 export function blankMessages(log: Uint8Array, names: readonly string[]): void {
   const lengths = names.map(({ length }) => length)
-  let at = 0
-  const readLength = (): number => {
+  // A replica's log may have empty lines between the requests.
+  for (let at = 0; at < log.length;) at = log[at] === ARRAY ? passRequest(log, at, names, lengths) : at + 1
+}
+
+/** Blanks it if it has a message, and returns its end. */
+function passRequest(log: Uint8Array, start: number, names: readonly string[], lengths: number[]): number {
+  let at = start
+  let isMessage = false
+  for (let word = -1, words = 0; word < words; word++) {
     let length = 0
     for (at++; at < log.length && log[at] !== CR; at++) length = 10 * length + log[at]! - ZERO
     at += 2
-    return length
+    if (word < 0) words = length
+    else if (isMessage) log.fill(0, at, at + length)
+    else if (word === 1 && words === 2) blankRecord(log, start, at, length)
+    else if (word === 0 && words === 3 && lengths.includes(length))
+      isMessage = isAmong(log, at, length, names)
+    if (word >= 0) at += length + 2
   }
-  const has = (from: number, text: string): boolean =>
-    from + text.length <= log.length && latin1(log, from, text.length) === text
-  // A replica's log may have empty lines between the requests.
-  while ((at = log.indexOf(ARRAY, at)) >= 0) {
-    const start = at
-    const words = readLength()
-    for (let word = 0, isMessage = false; word < words; word++) {
-      const length = readLength()
-      if (isMessage) log.fill(0, at, at + length)
-      else if (word === 1 && words === 2 && has(at, PREFIXES.message) && has(start, PING))
-        log.fill(0, at + PREFIXES.message.length, at + length)
-      else if (word === 1 && words === 2 && has(at, OUTBOX) && has(start, PING))
-        blankLastWord(log.subarray(at + PREFIXES.metadata.length, at + length))
-      else if (word === 0 && words === 3 && lengths.includes(length))
-        isMessage = names.includes(upperCase(latin1(log, at, length)))
-      at += length + 2
-    }
-  }
+  return at
+}
+
+function isAmong(log: Uint8Array, at: number, length: number, names: readonly string[]): boolean {
+  return names.includes(upperCase(latin1(log, at, length)))
+}
+
+function blankRecord(log: Uint8Array, start: number, at: number, length: number): void {
+  if (has(log, at, PREFIXES.message) && has(log, start, PING))
+    log.fill(0, at + PREFIXES.message.length, at + length)
+  else if (has(log, at, OUTBOX) && has(log, start, PING))
+    blankLastWord(log.subarray(at + PREFIXES.metadata.length, at + length))
+}
+
+function has(log: Uint8Array, from: number, text: string): boolean {
+  for (let i = 0; i < text.length; i++) if (log[from + i] !== text.charCodeAt(i)) return false
+  return true
 }
 
 function blankLastWord(body: Uint8Array): void {
