@@ -102,6 +102,10 @@ export class ClientState {
     return this.subscribed > (this.subscriptions.get('SSUBSCRIBE')?.size ?? 0)
   }
 
+  hasSubscription(name: string, isPattern: boolean): boolean {
+    return this.subscriptions.get(isPattern ? 'PSUBSCRIBE' : 'SUBSCRIBE')?.has(name) === true
+  }
+
   /** Takes over what its client has set at other shards, but no subscription. */
   inherit(other: ClientState, withTracking: boolean): void {
     this.isResp3 = other.isResp3

@@ -8,8 +8,14 @@ import { giveSpare } from '../../shared/bytes/spare-buffers.ts'
 import { latin1, latin1Bytes } from '../../shared/bytes/text.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import { NOTES } from '../../shared/resp/proxy-messages.ts'
-import { FAREWELL, MAY_WRITE, READS_AFTER, WANTS_ACK, WROTE } from '../../shared/resp/proxy-protocol.ts'
-import { REDIRECT } from '../../shared/resp/proxy-shards.ts'
+import {
+  FAREWELL,
+  MAY_WRITE,
+  READS_AFTER,
+  REDIRECT,
+  WANTS_ACK,
+  WROTE,
+} from '../../shared/resp/proxy-protocol.ts'
 import { ReplyFramer } from '../../shared/resp/reply-framer.ts'
 import type { ClientState } from './client-state.ts'
 import { Listener } from './listener.ts'

@@ -1,6 +1,7 @@
 /** What the engine needs of the parts that are built on it. `createNode` passes them to the `Server`. */
 
 import type { Client, MessageKind } from '../../shared/client/client.ts'
+import type { CountedAudience } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Pieces } from '../rdb/search/graph-field.ts'
 
@@ -60,4 +61,6 @@ export interface ClusterMessages {
   send(published: Published): void
   /** The log of the primary, or a file, has had a message. */
   applied(isSharded: boolean): void
+  /** The subscribers of the proxies, or null if they are at this node. */
+  remoteAudience(): CountedAudience | null
 }

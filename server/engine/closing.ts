@@ -1,7 +1,7 @@
 /** Closes connections for bad input or full buffers, and forgets those that have closed. */
 
 import { type Client, clientState } from '../../shared/client/client.ts'
-import { WATCH_BYTES_MAX } from '../../shared/resp/proxy-shards.ts'
+import { WATCH_BYTES_MAX } from '../../shared/resp/proxy-protocol.ts'
 import type { Backpressure } from './buffers/backpressure.ts'
 import type { ClientEviction } from './buffers/client-eviction.ts'
 import type { ServerContext } from './context.ts'

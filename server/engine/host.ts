@@ -7,8 +7,9 @@ import { userFile } from '../../shared/acl/user-file.ts'
 import type { Users } from '../../shared/acl/users.ts'
 import { type Client, clientState, type MessageKind } from '../../shared/client/client.ts'
 import { isSentinel, MEMBER_NAME } from '../../shared/client/peers.ts'
-import type { CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
+import type { CommandContext, CommandHost, SharedUsers, UserFile } from '../../shared/command/context.ts'
 import { isHelloChannel } from '../../shared/commands/pubsub/hello-channel.ts'
+import type { CountedAudience } from '../../shared/pubsub/pubsub.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Tracking } from '../../shared/tracking/tracking.ts'
 import { IdleHellos } from '../log/idle-hellos.ts'
@@ -120,6 +121,14 @@ export class ServerHost implements CommandHost {
     if (clusterMessages === null || !keyspace.state.applying) return isNumbered ? 'numbered' : 'plain'
     clusterMessages.applied(isSharded)
     return 'copy'
+  }
+
+  remoteAudience(): CountedAudience | null {
+    return this.routing === 'nested' ? this.server.clusterMessages!.remoteAudience() : null
+  }
+
+  surveyLegs(ctx: CommandContext, args: Args): boolean {
+    return this.server.router?.surveyLegs(ctx, args) === true
   }
 
   private get routing(): Published['routed'] {

@@ -3,6 +3,7 @@
  * has one target, and a standalone server, whose router is null, never loads it.
  */
 import { type Client, clientState } from '../../shared/client/client.ts'
+import type { CommandContext } from '../../shared/command/context.ts'
 import type { CommandEntry } from '../../shared/command/entry.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { CallTimer } from './call-timer.ts'
@@ -20,6 +21,8 @@ export interface Router {
   readOwnSlots(client: Client, read: () => void): void
   /** The error for a command that a script calls, without its code; or null. */
   routeCall(client: Client, entry: CommandEntry, args: Args, script: RoutedScript): string | null
+  /** See `CommandHost.surveyLegs`. */
+  surveyLegs(ctx: CommandContext, args: Args): boolean
 }
 
 /** What at the target is known to be at least as new as the source's copy of a key. */

@@ -39,6 +39,10 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
     gauge('redis_tracking_clients', 'Clients told of changes to keys they read (CLIENT TRACKING).'),
   ),
   field('pubsub_clients', s => s.clients.subscribed),
+  // Only for a proxy before shards, which leaves it out.
+  field('proxied_clients', ({ context: { node }, isRouted }) =>
+    isRouted ? node.proxyViews!.describeClients(node.replication.wiring.engine.proxyLinks.open.size) : null,
+  ),
   field('watching_clients', s => s.server.watches.clients),
   field(
     'clients_in_timeout_table',

@@ -19,13 +19,16 @@ const DAY = 86400
 
 const uptime = ({ server, wallMs }: Subject): number => Math.floor((wallMs - server.startedAt) / 1000)
 
+/** A client of a proxy must not route its requests itself. */
+const mode = ({ context, isRouted }: Subject): string => (isRouted ? 'standalone' : context.host.mode)
+
 export const SERVER: readonly InfoField<Subject>[] = [
   field('redis_version', s => s.server.store.text('reported-redis-version')),
   field('redis_git_sha1', s => s.process.commit),
   field('redis_git_dirty', () => 0),
   field('redis_build_id', s => s.process.buildId),
-  field('redis_mode', s => s.context.host.mode),
-  field('server_mode', s => s.context.host.mode),
+  field('redis_mode', mode),
+  field('server_mode', mode),
   field('os', s => s.process.os),
   field('arch_bits', () => 64),
   field('monotonic_clock', () => 'POSIX clock_gettime'),

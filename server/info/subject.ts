@@ -29,6 +29,8 @@ interface ClientCounts {
 export class Subject {
   /** Whether the reader may learn of that search index. */
   showsIndex: (name: string) => boolean = () => true
+  /** Whether the reader is a client of a proxy before shards. */
+  isRouted = false
   readonly context: NodeContext
   readonly server: Server
   readonly persistence: Persistence

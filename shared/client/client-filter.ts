@@ -92,9 +92,11 @@ const DURATIONS: Record<string, Reader> = {
 export class ClientFilter {
   /** The requested IDs in their order; null: any. */
   ids: number[] | null = null
-  private readonly notIds = new Set<number>()
-  private readonly tests = new Map<string, Test>()
-  private self: Client | null = null
+  readonly notIds: Set<number> = new Set()
+  /** By the filter's name. */
+  readonly tests: Map<string, Test> = new Map()
+  /** The connection that asks, if it is left out. */
+  self: Client | null = null
 
   /**
    * Parses the arguments from `from` on; null after an error reply. `killing`: for CLIENT KILL, which by

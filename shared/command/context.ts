@@ -4,7 +4,7 @@ import type { Users } from '../acl/users.ts'
 import type { Client, MessageKind } from '../client/client.ts'
 import type { Clients } from '../client/clients.ts'
 import type { Random } from '../ports/random.ts'
-import type { PubSub } from '../pubsub/pubsub.ts'
+import type { CountedAudience, PubSub } from '../pubsub/pubsub.ts'
 import type { Args } from '../resp/args.ts'
 import type { ReplyWriter } from '../resp/reply-writer.ts'
 import type { Tracking } from '../tracking/tracking.ts'
@@ -79,4 +79,8 @@ export interface CommandHost {
   keepMessage?(args: Args, isSharded: boolean): MessageKind
   /** After its delivery here: sends it to the replicas, and in a cluster over the bus. */
   passMessage?(args: Args, isSharded: boolean, kind: MessageKind): void
+  /** The subscribers that the running command must count, if they are at another shard. */
+  remoteAudience?(): CountedAudience | null
+  /** Answers the form of CLIENT LIST or CLIENT KILL that a proxy before shards sends. False for any other. */
+  surveyLegs?(ctx: CommandContext, args: Args): boolean
 }

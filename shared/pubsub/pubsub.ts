@@ -20,7 +20,20 @@ import { HELLO_CHANNEL } from '../replication/hello.ts'
 
 type Pattern = { name: string; bytes: Uint8Array; subscribers: Set<Client> }
 
-export class PubSub {
+/** What PUBSUB reports of the subscriptions to channels and patterns. */
+interface Audience {
+  numsub(channel: string): number
+  numpat(): number
+  channelNames(): ReadonlyMap<string, unknown>
+}
+
+/** The subscribers at another node. */
+export interface CountedAudience extends Audience {
+  /** What PUBLISH returns. */
+  receivers(channel: string): number
+}
+
+export class PubSub implements Audience {
   /** The calls of PUBLISH on the sentinels' channel. */
   hellos = 0
   /** Parts of this process that also receive the messages of a channel; they do not count as subscribers. */

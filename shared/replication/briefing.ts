@@ -60,6 +60,8 @@ const shardProxy = record({
   /** Since its start: all requests, and those that have waited only for `pipeline-order connection`. */
   requests: optional(count),
   orderWaits: optional(count),
+  /** Those of its clients that have a subscription. */
+  subscribers: optional(count),
 })
 export interface ShardProxy extends Infer<typeof shardProxy> {}
 

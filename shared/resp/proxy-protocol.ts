@@ -69,6 +69,15 @@ export const ANY_COMMAND = '*'
 /** The last bytes of a server that has answered all that it has run, and serves the session no longer. */
 export const FAREWELL = '@holdfast-proxy moved\r\n'
 
+/**
+ * Begins a farewell, of which the rest is the error that the next request would have got. MOVED and ASK name
+ * a shard's ID in place of an address.
+ */
+export const REDIRECT = '@redirect '
+
+/** A proxy takes views of this size, and a node holds as much for it, whatever limits its clients have. */
+export const WATCH_BYTES_MAX: number = 4 << 20
+
 /** A line that is no reply: a write waits until the proxy says that it has all replies before this. */
 export const WANTS_ACK = '@ack\r\n'
 /** Begins a line with `<wroteIn>:<wroteTo>`. The first is left out if it is as before. */

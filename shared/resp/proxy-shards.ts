@@ -6,6 +6,7 @@ import {
   flag,
   type Infer,
   listOf,
+  optional,
   pairsOf,
   parsed,
   port,
@@ -13,9 +14,6 @@ import {
   where,
   word,
 } from '../replication/schema.ts'
-
-/** A proxy takes replies of this size, and a node holds as much for it, whatever limits its clients have. */
-export const WATCH_BYTES_MAX: number = 4 << 20
 
 /** The first and last slot of each run, in ascending order. PROXY SLOTS takes them as `String(ranges)`. */
 export type Ranges = readonly (readonly [first: number, last: number])[]
@@ -56,6 +54,8 @@ const clusterView = record({
   bulkMax: count,
   inputMax: count,
   requiresFullCoverage: flag,
+  /** It knows PROXY CENSUS. */
+  takesCensus: optional(flag),
 })
 export interface ClusterView extends Infer<typeof clusterView> {}
 
@@ -63,11 +63,19 @@ export function readClusterView(json: string): ClusterView | null {
   return parsed(json, clusterView)
 }
 
+/** A side leg's client ID is the client's own plus this offset, which is greater than any client's ID. */
+export const SIDE_IDS: number = 2 ** 45
+
 /**
- * Begins a farewell, of which the rest is the error that the next request would have got. MOVED and ASK name
- * a shard's ID in place of an address.
+ * What the filters of CLIENT LIST or CLIENT KILL find for one leg. A client passes them if one of its legs is
+ * `chosen` and none is `spared`. An `open` leg leaves the decision to the others.
  */
-export const REDIRECT = '@redirect '
+export const LegVerdict = { chosen: '+', spared: '-', open: '?' } as const
+
+/** Names a subscription to a channel or pattern, also in PROXY CENSUS. */
+export function subscriptionKey(name: string, isPattern: boolean): string {
+  return `${Number(isPattern)}${name}`
+}
 
 const KEY_SHOWN = 100
 
@@ -82,6 +90,15 @@ export function crossSlotError([a, b]: readonly [string, string]): string {
   return (
     `CROSSSLOT The keys '${shown(a)}' and '${shown(b)}' are in different slots, so they cannot be used ` +
     `atomically. ${USE_DATABASE}, or give them the same hash tag, as in {user:1}:name and {user:1}:cart`
+  )
+}
+
+/** Without a code. In a database other than 0, a transaction or script has the slot of its number. */
+export function strayChannelError(channel: string, db: number): string {
+  const tag = db === 0 ? 'the hash tag of a key that is used with it' : `the hash tag {${db}} of its database`
+  return (
+    `The shard channel '${shown(channel)}' is not in the slot of this transaction or script. ` +
+    `Give it ${tag}, or use PUBLISH`
   )
 }
 

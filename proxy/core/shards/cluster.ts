@@ -11,6 +11,7 @@ import type { Backend, Host } from '../backend.ts'
 import type { Departed } from '../departed.ts'
 import type { ClientOrigin } from '../hub.ts'
 import { Membership } from '../membership.ts'
+import { Census } from './census.ts'
 import { Dispatcher } from './dispatcher.ts'
 import { GatherLimiter } from './gather-limiter.ts'
 import type { Shards } from './legs.ts'
@@ -26,6 +27,7 @@ const FULL_COVERAGE =
 export class Cluster implements Backend, Shards {
   readonly host: Host
   readonly map: SlotMap
+  readonly census: Census
   readonly gatherLimiter: GatherLimiter
   readonly routes: Routes = new Routes()
   readonly scripts: Scripts = new Scripts()
@@ -50,6 +52,7 @@ export class Cluster implements Backend, Shards {
     const membership = new Membership(store, store.text('deployment-id'))
     this.host = host
     this.map = new SlotMap(host)
+    this.census = new Census(host.ports.timers, () => host.now())
     this.gatherLimiter = new GatherLimiter(host.budget)
     this.seeds = addressesOf(store, 'shards')
     this.spansShards = store.bool('cross-shard-writes')
@@ -58,6 +61,7 @@ export class Cluster implements Backend, Shards {
     this.lastId = Number.parseInt(host.ports.random.hex(11), 16)
     this.poller = new NodePoller(host.ports, {
       routes: this.routes,
+      census: this.census,
       now: () => host.now(),
       details: laddr =>
         JSON.stringify({
@@ -68,6 +72,7 @@ export class Cluster implements Backend, Shards {
           isDrained: this.isDrained,
           requests: host.stats.requests,
           orderWaits: host.stats.orderWaits,
+          subscribers: this.census.subscribers.size,
           borrowsLogin: store.text('logins-from') !== '',
         } satisfies ShardProxy),
       objection: ({ deployment }) =>
@@ -138,6 +143,7 @@ export class Cluster implements Backend, Shards {
       if (isReview) shard.review(now, holdMs, shard.isLost || this.connected === 0)
       else shard.tick(now, holdMs)
     }
+    this.census.tick()
     this.gatherLimiter.tick(isReview)
     if (isReview) for (const dispatcher of this.sessions) dispatcher.review(holdMs)
   }
@@ -168,6 +174,7 @@ export class Cluster implements Backend, Shards {
     const up = map.owners.filter(({ isConfirmed, isDown }) => isConfirmed || !isDown)
     this.hasReached ||= up.length > 0 && up.every(({ isConfirmed }) => isConfirmed)
     this.poller.follow([...this.seeds, ...map.addresses])
+    this.census.tick()
     for (const dispatcher of this.sessions) dispatcher.remap(map.version !== version)
     for (const { trunks } of gone) trunks.close()
   }

@@ -28,6 +28,8 @@ const BUFFERS_TOO_MUCH =
 const BROKEN = 'a shard has refused its part of a large reply that had already begun'
 /** The limit on the unprocessed input of a client that has not logged in. */
 const UNAUTHENTICATED_BYTES_MAX = 1 << 20
+/** Beyond this, replies do not wait until the nodes count a new subscription. */
+const UNCOUNTED_BYTES_MAX = 1 << 20
 /** The longest pause before a retry. */
 const BACKOFF_MAX_MS = 64
 
@@ -186,7 +188,8 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
       this.patience.served()
       this.state.redisson.served()
     }
-    output.sendTo(this.client)
+    if (!this.router.subscriptions.isUncounted || output.bytes.length > UNCOUNTED_BYTES_MAX)
+      output.sendTo(this.client)
     flow.adjust()
     if ((wasThrottled || output.taskReplies.isReady) && !flow.isThrottled) this.flushSoon()
     this.legs.review()
@@ -382,6 +385,8 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.input.tidy()
     this.output.bytes.shrink()
     if (this.legs.inFlight > 0) this.legs.reroute()
+    // CLIENT LIST and CLIENT KILL find a client only by a leg.
+    else if (shards.isKnown && this.isLoggedIn && this.legs.all().length === 0) this.legs.anyLeg()
     this.stuckS = (this.redirects > 1 && this.redirect !== '') || !shards.isKnown ? this.stuckS + 1 : 0
     this.idleS = this.isBusy || this.router.subscriptions.leg !== null ? 0 : this.idleS + 1
     const isHeld = ({ calls, isLive, session }: Leg): boolean =>
@@ -465,6 +470,7 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.client.cork?.()
     this.notices.sending()
     this.output.sendTo(this.client)
+    this.router.subscriptions.clear()
     this.flow.end()
     this.shards.gatherLimiter.end(this)
     this.onClose()

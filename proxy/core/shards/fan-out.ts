@@ -5,9 +5,10 @@ import { Args } from '../../../shared/resp/args.ts'
 import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
 import type { Segment } from './assembler.ts'
 import { Call, isErrorReply } from './call.ts'
-import { asksForKeyspace, mergeInfo } from './info.ts'
+import { asksForMaxmemory, dividedAmong, mergeConfig } from './config.ts'
+import { asksForKeyspace, isAboutOneProcess, mergeInfo } from './info.ts'
 import type { Leg } from './leg.ts'
-import { failureOf, lengthOf, merged, mergeTexts } from './merge.ts'
+import { failureOf, lengthOf, merged, mergeTexts, newest } from './merge.ts'
 import { ANY_SLOT, keysOf, type Part, splitBySlot } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
 import { ask, askAll, type ClientContext, refuse, type Task } from './task.ts'
@@ -16,6 +17,17 @@ export const SPAN_REMEDY = ". For a cache, the proxy's 'cross-shard-writes yes' 
 
 const INFO_SKIP_AFTER_MS = 1000
 const SCRIPT_SKIP_AFTER_MS = 5000
+/** The commands that list the newest entries of a log, each with the place of the time in an entry. */
+const LOGS = new Map([
+  ['slowlog|get', 1],
+  ['commandlog|get', 1],
+  ['acl|log', -1],
+])
+/** How many they list unless the request says. */
+const LOG_ENTRIES = 10
+
+/** In the order of the shards' slots. */
+export type ShardReplies = Map<ClusterShard, Uint8Array>
 
 export function mergeOf({ route }: CommandEntry): Merge {
   return route!.slice(route!.indexOf(':') + 1) as Merge
@@ -56,13 +68,24 @@ function oneAfterAnother(calls: readonly Call[]): Segment[] | null {
 
 /**
  * How long a shard must have been unavailable before a request is answered without it. Client libraries send
- * INFO and SCRIPT when they connect and wait for the reply, so one shard that is down would block new clients
- * of all shards. The proxy loads a skipped script later, but only for its own clients, so SCRIPT waits long
- * enough for a usual failover.
+ * INFO, CONFIG GET and SCRIPT when they connect and wait for the reply, so one shard that is down would block
+ * new clients of all shards. The proxy loads a skipped script later, but only for its own clients, so SCRIPT
+ * waits long enough for a usual failover.
  */
 function skipAfterMsOf({ name }: CommandEntry, args: Args): number {
   if (name === 'script|load' || name === 'script|exists') return SCRIPT_SKIP_AFTER_MS
-  return name === 'info' && !asksForKeyspace(args) ? INFO_SKIP_AFTER_MS : Number.POSITIVE_INFINITY
+  const isReport = name === 'config|get' || (name === 'info' && !asksForKeyspace(args))
+  return isReport ? INFO_SKIP_AFTER_MS : Number.POSITIVE_INFINITY
+}
+
+export function* toAllShards(ctx: ClientContext, entry: CommandEntry, args: Args): Task {
+  const { output, shards } = ctx
+  const request = entry.name === 'config|set' ? dividedAmong(shards.map.owners.length, args) : args
+  if (entry.name === 'script|load' && ctx.isLoggedIn) shards.scripts.note(args, 2)
+  const replies = yield* askShards(ctx, entry, request, mergeOf(entry) === 'concat' && !LOGS.has(entry.name))
+  if (output.taskReplies.isStreaming) return
+  if (entry.name === 'script|flush' && !replies.values().every(isErrorReply)) shards.scripts.clear()
+  output.reply(wholeOf(ctx, entry, args, replies))
 }
 
 /**
@@ -71,10 +94,16 @@ function skipAfterMsOf({ name }: CommandEntry, args: Args): number {
  * If a slot moved between the answers of two shards, KEYS, DBSIZE or a flush would cover it twice or not at
  * all. So PROXY SLOTS precedes these: a shard runs the request only if it has exactly the slots in our map,
  * and it is asked again if its slots change before all shards have answered.
+ * @param mayStream the replies are lists, which may be passed on as they arrive; nothing is returned then
  */
-export function* toAllShards(ctx: ClientContext, entry: CommandEntry, args: Args): Task {
+export function* askShards(
+  ctx: ClientContext,
+  entry: CommandEntry,
+  args: Args,
+  mayStream = false,
+): Task<ShardReplies> {
+  if (needsOnlyOneShard(entry, args)) return yield* askOneShard(ctx, args)
   const { legs, output, shards } = ctx
-  const merge = mergeOf(entry)
   const isAboutKeys = entry.route!.startsWith('slots')
   const asked = new Map<ClusterShard, { readonly slots: string; readonly call: Call }>()
   const slotsOf = ({ slots }: ClusterShard): string => (isAboutKeys ? String(slots) : '')
@@ -84,43 +113,58 @@ export function* toAllShards(ctx: ClientContext, entry: CommandEntry, args: Args
     shard.isUnavailableFor(skipAfterMs) && shards.map.owners.some(each => !each.isUnavailableFor(skipAfterMs))
   const isDue = (shard: ClusterShard): boolean =>
     hasAnswered(shard) ? asked.get(shard)!.slots !== slotsOf(shard) : !isSkipped(shard)
-  if (entry.name === 'script|load' && ctx.isLoggedIn) shards.scripts.note(args, 2)
   while (shards.map.owners.some(isDue)) {
     for (const shard of shards.map.owners.filter(isDue)) {
-      const leg = legs.at(shard)
+      const leg = legs.outsideMulti(shard)
       if (isAboutKeys) legs.send(leg, Args.of('PROXY', 'SLOTS', slotsOf(shard)))
       if (entry.name === 'script|exists') for (let i = 2; i < args.argc; i++) legs.loadScript(leg, args, i)
       asked.set(shard, { slots: slotsOf(shard), call: legs.send(leg, args) })
       if (!shard.isUnavailableFor(skipAfterMs)) for (const call of leg.calls) call.skipAfterMs = skipAfterMs
     }
     const calls = shards.map.owners.flatMap(shard => asked.get(shard)?.call ?? [])
-    if (merge === 'concat')
-      output.taskReplies.allowStreaming({ calls, elements: () => oneAfterAnother(calls) })
+    if (mayStream) output.taskReplies.allowStreaming({ calls, elements: () => oneAfterAnother(calls) })
     yield
-    if (output.taskReplies.isStreaming) return
+    if (output.taskReplies.isStreaming) return new Map()
   }
-  const { owners } = shards.map
-  const replies = owners.filter(hasAnswered).map(shard => asked.get(shard)!.call.reply)
-  if (entry.name === 'script|flush' && !replies.every(isErrorReply)) shards.scripts.clear()
-  if (merge === 'random') replies.push(...replies.splice(0, shards.host.ports.random.below(replies.length)))
-  if (merge !== 'info') output.reply(merged(merge, replies))
-  else replyWithInfo(ctx, replies, owners.length - replies.length)
+  return new Map(shards.map.owners.filter(hasAnswered).map(shard => [shard, asked.get(shard)!.call.reply]))
 }
 
 /**
- * INFO SERVER and INFO CLUSTER, which clients and tools use to discover the deployment, so it must not wait
- * for a shard that is down. A healthy shard is asked, which also checks the user's permissions.
+ * Clients and tools send INFO SERVER, INFO CLUSTER and CONFIG GET to discover the deployment, so these must
+ * not wait for a shard that is down. A healthy shard is asked, which also checks the user's permissions.
  */
-export function* infoOfOneShard(ctx: ClientContext, args: Args): Task {
-  const { legs, shards } = ctx
-  const choose = (): Leg => legs.at(shards.map.owners.find(({ isHealthy }) => isHealthy) ?? shards.anyShard())
-  replyWithInfo(ctx, [(yield* ask(ctx, args, ANY_SLOT, choose)).reply], 0)
+function needsOnlyOneShard({ name }: CommandEntry, args: Args): boolean {
+  return name === 'info' ? isAboutOneProcess(args) : name === 'config|get' && !asksForMaxmemory(args)
 }
 
-function replyWithInfo({ output, shards }: ClientContext, replies: Uint8Array[], missing: number): void {
-  output.reply(
-    failureOf('info', replies) ?? mergeTexts(replies, texts => mergeInfo(texts, shards.map.owners, missing)),
-  )
+function* askOneShard(ctx: ClientContext, args: Args): Task<ShardReplies> {
+  const { legs, shards } = ctx
+  const choose = (): Leg =>
+    legs.outsideMulti(shards.map.owners.find(({ isHealthy }) => isHealthy) ?? shards.anyShard())
+  const { leg, reply } = yield* ask(ctx, args, ANY_SLOT, choose)
+  return new Map([[leg.shard, reply]])
+}
+
+/** The reply that one server would give in place of those of the shards. */
+export function wholeOf(
+  { shards }: ClientContext,
+  entry: CommandEntry,
+  args: Args,
+  all: ShardReplies,
+): Uint8Array {
+  const { census, host, map } = shards
+  const merge = mergeOf(entry)
+  const replies = [...all.values()]
+  const failure = failureOf(merge, replies)
+  if (failure !== undefined) return failure
+  if (entry.name === 'config|get') return mergeConfig(replies, args, map.owners.length)
+  const timeAt = LOGS.get(entry.name)
+  if (timeAt !== undefined) return newest(replies, args.argc > 2 ? args.integer(2) : LOG_ENTRIES, timeAt)
+  if (merge === 'random') replies.push(...replies.splice(0, host.ports.random.below(replies.length)))
+  if (merge !== 'info') return merged(merge, replies)
+  const missing = isAboutOneProcess(args) ? 0 : map.owners.filter(shard => !all.has(shard)).length
+  const own = { ...host.details(), subscribers: census.subscribers.size }
+  return mergeTexts(replies, texts => mergeInfo(texts, map.owners, missing, own))
 }
 
 /**

@@ -7,12 +7,13 @@
  * - The *mirror* receives the shard's keyspace notifications (`subscriptions.ts`).
  */
 import { Args } from '../../../shared/resp/args.ts'
-import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
+import { type ClusterView, SIDE_IDS } from '../../../shared/resp/proxy-shards.ts'
 import type { Host } from '../backend.ts'
 import type { ClientState } from '../client-state.ts'
 import type { ClientOrigin } from '../hub.ts'
 import type { Notable } from '../notable.ts'
 import { Call, isErrorReply, THIS_SHARD } from './call.ts'
+import type { Census } from './census.ts'
 import type { GatherLimiter } from './gather-limiter.ts'
 import { Leg, type LegEvents } from './leg.ts'
 import { ANY_SLOT, type Routes } from './routes.ts'
@@ -20,13 +21,12 @@ import type { Scripts } from './scripts.ts'
 import type { ClusterShard, SlotMap } from './slot-map.ts'
 
 const ASKING = Args.of('ASKING')
-/** A side leg's client ID is the client's own plus this offset, which is greater than any client's ID. */
-export const SIDE_IDS: number = 2 ** 45
 
 /** What a client needs of its cluster. */
 export interface Shards {
   readonly host: Host
   readonly map: SlotMap
+  readonly census: Census
   readonly gatherLimiter: GatherLimiter
   readonly routes: Routes
   readonly scripts: Scripts
@@ -46,6 +46,7 @@ export class Legs {
   readonly mirrors: Map<ClusterShard, Leg> = new Map()
   /** The legs that have stopped reading from their servers, because of backpressure. */
   readonly stopped: Set<Leg> = new Set()
+  readonly clientId: number
   inFlight = 0
   /**
    * Set when slots have moved or calls were withdrawn. Nothing more is sent until all calls in flight have
@@ -59,7 +60,6 @@ export class Legs {
   private last: Leg | null = null
   private readonly shards: Shards
   private readonly origin: ClientOrigin
-  private readonly clientId: number
   private readonly state: ClientState
   private readonly events: LegEvents
 
@@ -79,6 +79,11 @@ export class Legs {
   at(shard: ClusterShard): Leg {
     if (this.last?.shard === shard) return this.last
     return (this.last = this.main.get(shard) ?? this.open(shard, this.main))
+  }
+
+  /** A leg at that shard that answers a request at once, instead of queueing it in a transaction. */
+  outsideMulti(shard: ClusterShard): Leg {
+    return this.main.get(shard)?.session.isInMulti ? this.sideAt(shard) : this.at(shard)
   }
 
   sideAt(shard: ClusterShard): Leg {

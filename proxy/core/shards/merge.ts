@@ -1,6 +1,7 @@
 /** Merges the RESP replies of several shards into one, as `Merge` in shared/command/route.ts describes. */
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
 import type { Merge } from '../../../shared/command/route.ts'
+import { SIDE_IDS } from '../../../shared/resp/proxy-shards.ts'
 import { ReplyFramer } from '../../../shared/resp/reply-framer.ts'
 import { isErrorReply } from './call.ts'
 import type { Part } from './routes.ts'
@@ -25,11 +26,19 @@ export function isNull(reply: Uint8Array): boolean {
   return reply.length <= 5 && /^(_|[$*]-1)/.test(textOf(reply))
 }
 
+export function bulkOf(text: string): string {
+  return `$${text.length}\r\n${text}\r\n`
+}
+
+/** The text of a bulk or verbatim string. */
+export function contentOf(reply: Uint8Array): string {
+  return textOf(reply.subarray(reply.indexOf(NEWLINE!) + (reply[0] === VERBATIM ? 5 : 1), -2))
+}
+
 /** Merges the contents of bulk or verbatim strings into one string of the same kind. */
 export function mergeTexts(replies: readonly Uint8Array[], merge: (texts: string[]) => string): Uint8Array {
   const format = replies[0]![0] === VERBATIM ? 'txt:' : ''
-  const texts = replies.map(reply => textOf(reply.subarray(reply.indexOf(NEWLINE!) + 1 + format.length, -2)))
-  const text = format + merge(texts)
+  const text = format + merge(replies.map(contentOf))
   return latin1Bytes(`${format === '' ? '$' : '='}${text.length}\r\n${text}\r\n`)
 }
 
@@ -49,7 +58,7 @@ export function merged(merge: Merge, all: readonly Uint8Array[], parts: readonly
   if (failure !== undefined) return failure
   const replies = all.filter(reply => !isErrorReply(reply))
   const first = replies[0]!
-  if (replies.length === 1) return first
+  if (replies.length === 1 && merge !== 'clients') return first
   switch (merge) {
     case 'sum':
       return combined(replies, (a, b) => a + b)
@@ -63,7 +72,7 @@ export function merged(merge: Merge, all: readonly Uint8Array[], parts: readonly
     case 'order':
       return ordered(replies, parts)
     case 'clients':
-      return mergeTexts(replies, oneLineForEach)
+      return mergeTexts(replies, texts => rowsByClient(texts).map(mergeRows).join(''))
     default:
       return first
   }
@@ -100,14 +109,34 @@ function ordered(replies: readonly Uint8Array[], parts: readonly Part[]): Uint8A
   return listOf(elements)
 }
 
+/** The lines of CLIENT LIST, grouped by the client whose legs they describe. */
+export function rowsByClient(texts: readonly string[]): string[][] {
+  const rows = texts.flatMap(text => text.split('\n')).filter(Boolean)
+  return [...Map.groupBy(rows, row => Number(/id=(\d+)/.exec(row)![1]) % SIDE_IDS).values()]
+}
+
 /**
- * CLIENT LIST. A client of the proxy has the same ID at every shard, and should appear once. We keep the line
- * of the shard where it is blocked, or else of the one that it has used last.
+ * One line for the legs of a client. Most fields are those of the leg where it is blocked, or else of the one
+ * that it has used last.
  */
-function oneLineForEach(texts: string[]): string {
-  const idleS = (line: string): number => Number(/ idle=(\d+)/.exec(line)?.[1])
-  const rank = (line: string): number => (/ flags=\w*b/.test(line) ? -1 : idleS(line))
-  const lines = texts.flatMap(text => text.split('\n')).filter(Boolean)
-  const byId = Map.groupBy(lines, line => line.slice(0, line.indexOf(' ')))
-  return [...byId.values()].map(same => `${same.sort((a, b) => rank(a) - rank(b))[0]}\n`).join('')
+export function mergeRows(rows: readonly string[]): string {
+  const values = (name: string): string[] => rows.map(row => row.split(` ${name}=`)[1]!.split(' ', 1)[0]!)
+  const [flags, idleS] = [values('flags'), values('idle')]
+  const ranks = flags.map((each, i) => (each.includes('b') ? -1 : Number(idleS[i])))
+  const mergeField = (_: string, name: string): string => {
+    if (name === 'flags') return ` flags=${[...new Set(flags.join('').replaceAll('N', ''))].join('') || 'N'}`
+    const numbers = values(name).map(Number)
+    return ` ${name}=${name.endsWith('sub') ? numbers.reduce((a, b) => a + b) : Math.max(...numbers)}`
+  }
+  const row = rows[ranks.indexOf(Math.min(...ranks))]!.replace(/\d+/, id => String(Number(id) % SIDE_IDS))
+  return `${rows.length === 1 ? row : row.replace(/ (flags|age|[ps]?sub|multi|watch)=[^ ]+/g, mergeField)}\n`
+}
+
+/** The entries of the shards' logs, the newest first. A negative count means all. */
+export function newest(replies: readonly Uint8Array[], count: number, timeAt: number): Uint8Array {
+  if (replies[0]![0] !== ARRAY) return replies[0]!
+  const timeOf = (entry: Uint8Array): number => Number(textOf(elementsOf(entry).at(timeAt)!).slice(1))
+  const entries = replies.flatMap(elementsOf).map(entry => ({ entry, time: timeOf(entry) }))
+  const sorted = entries.sort((a, b) => b.time - a.time).map(({ entry }) => entry)
+  return listOf(count >= 0 ? sorted.slice(0, count) : sorted)
 }

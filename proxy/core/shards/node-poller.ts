@@ -6,12 +6,14 @@ import { DEFAULT_USER } from '../../../shared/acl/users.ts'
 import { isLoopback } from '../../../shared/client/local.ts'
 import type { Dial } from '../../../shared/ports/dial.ts'
 import { RespClient } from '../../../shared/resp/client.ts'
-import { type ClusterView, readClusterView, WATCH_BYTES_MAX } from '../../../shared/resp/proxy-shards.ts'
+import { WATCH_BYTES_MAX } from '../../../shared/resp/proxy-protocol.ts'
+import { type ClusterView, readClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { isError, type Reply } from '../../../shared/resp/reply.ts'
 import { authRequest } from '../../../shared/resp/request.ts'
 import type { Address } from '../../config/directives.ts'
 import { isSame } from '../membership.ts'
 import type { ProxyPorts } from '../ports.ts'
+import type { Census, CensusLink } from './census.ts'
 import type { Routes } from './routes.ts'
 
 const LIMITS = { replyBytes: WATCH_BYTES_MAX, requests: 8 }
@@ -33,7 +35,7 @@ export interface NodeReport {
   readonly view: ClusterView
 }
 
-interface PolledNode {
+interface PolledNode extends CensusLink {
   readonly address: Address
   client: RespClient | null
   /** Our local address on that connection, and the credentials that we have last sent on it. */
@@ -48,6 +50,7 @@ interface PolledNode {
 interface Listener {
   /** The command table, which each new connection updates. */
   readonly routes: Routes
+  readonly census: Census
   /** What a node is told of this proxy. */
   details(laddr: string): string
   /** Why a view is not of our cluster, or null. */
@@ -84,7 +87,7 @@ export class NodePoller {
   /** Polls these addresses from now on, and no others. */
   follow(addresses: readonly Address[]): void {
     const isWanted = (node: PolledNode): boolean => addresses.some(each => isSame(each, node.address))
-    for (const node of this.nodes) if (!isWanted(node)) node.client?.destroy()
+    for (const node of this.nodes) if (!isWanted(node)) this.disconnect(node)
     this.nodes = this.nodes.filter(isWanted)
     for (const address of addresses) {
       if (this.nodes.some(node => isSame(node.address, address))) continue
@@ -96,6 +99,8 @@ export class NodePoller {
         view: null,
         askedAt: 0,
         problem: '',
+        isUrgent: () => hasSlotsButNotFirst(node.view!),
+        send: request => node.client!.ask(request, reply => this.hear(node, reply)),
       }
       this.nodes.push(node)
       this.connect(node)
@@ -108,7 +113,7 @@ export class NodePoller {
       const waitedMs = this.listener.now() - node.askedAt
       if (node.client === null) {
         if (isUrgent || waitedMs >= ASK_MS) this.connect(node)
-      } else if (node.client.isOpen && node.client.pending === 0) {
+      } else if (this.mayAsk(node)) {
         if (waitedMs >= ASK_MS) this.ask(node)
       } else if (waitedMs > (node.client.isOpen || isIp(node.address) ? SILENCE_MS : LOOKUP_MS))
         this.drop(node, 'it does not answer')
@@ -117,7 +122,12 @@ export class NodePoller {
 
   /** Tells all nodes at once that our details have changed. */
   askAll(): void {
-    for (const node of this.nodes) if (node.client?.isOpen && node.client.pending === 0) this.ask(node)
+    for (const node of this.nodes) if (this.mayAsk(node)) this.ask(node)
+  }
+
+  /** Whether the last poll has been answered. */
+  private mayAsk(node: PolledNode): boolean {
+    return node.client?.isOpen === true && node.client.pending <= Number(this.listener.census.isAsking(node))
   }
 
   private connect(node: PolledNode): void {
@@ -153,24 +163,35 @@ export class NodePoller {
 
   private hear(node: PolledNode, reply: Reply): void {
     if (reply === '' || reply === 'OK') return
+    if (typeof reply === 'number') return this.listener.census.heard(node, reply)
     if (isError(reply)) return this.drop(node, explained(reply.error))
     const view = readClusterView(String(reply))
     const objection = view === null ? 'its answer is no view of a cluster' : this.listener.objection(view)
     if (objection !== null) return this.drop(node, objection)
+    if (node.view === null && view!.takesCensus) this.listener.census.add(node)
     node.view = view
     node.problem = ''
     this.listener.heard()
   }
 
-  private drop(node: PolledNode, problem: string): void {
-    const { address, view } = node
+  private disconnect(node: PolledNode): void {
     node.client?.destroy()
     node.client = node.view = null
+    this.listener.census.remove(node)
+  }
+
+  private drop(node: PolledNode, problem: string): void {
+    const { address, view } = node
+    this.disconnect(node)
     if (problem !== node.problem)
       this.ports.log.warning(`No word from the node at ${address.host}:${address.port}: ${problem}`)
     node.problem = problem
     if (view !== null) this.listener.heard()
   }
+}
+
+function hasSlotsButNotFirst({ id, shards }: ClusterView): boolean {
+  return shards.some(({ nodes, slots }) => nodes[0]!.id === id && slots.length > 0 && slots[0]![0] > 0)
 }
 
 function isIp({ host }: Address): boolean {

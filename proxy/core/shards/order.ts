@@ -22,6 +22,7 @@ const BY_NAME = new Map<string, Kind>([
   ...VALUES.map(name => [name, Kind.value] as const),
   ...wordsOf('setnx msetnx hsetnx getset').map(name => [name, Kind.acquire] as const),
 ])
+const IDLE = new Set(['select', 'ping', 'echo'])
 const { blocking, no_mandatory_keys: runsScript, readonly } = flagBit
 
 export function kindOf({ flags, name, route }: CommandEntry, args: Args): Kind {
@@ -32,6 +33,11 @@ export function kindOf({ flags, name, route }: CommandEntry, args: Args): Kind {
   // An expiry that is not positive deletes the key.
   if (name === 'expire' || name === 'pexpire') return args.integer(2) > 0 ? Kind.value : Kind.release
   return BY_NAME.get(name) ?? Kind.release
+}
+
+/** For a request that any shard answers. Those that touch nothing need not hold a pipeline up. */
+export function kindWithoutSlot(entry: CommandEntry | null): Kind {
+  return entry !== null && IDLE.has(entry.name) ? Kind.read : Kind.barrier
 }
 
 /** A condition may take a lock, and a point in time may have passed. */

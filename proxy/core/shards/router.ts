@@ -18,10 +18,10 @@ import type { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { asksForNotices, setNotices } from '../notices.ts'
 import { Call, THIS_SHARD } from './call.ts'
-import { infoOfOneShard, split, toAllShards, toUsedShards } from './fan-out.ts'
-import { needsOnlyOneShard } from './info.ts'
+import { describeSelf, listOrKill } from './clients.ts'
+import { split, toAllShards, toUsedShards } from './fan-out.ts'
 import type { Leg } from './leg.ts'
-import { Kind, kindOf } from './order.ts'
+import { Kind, kindOf, kindWithoutSlot } from './order.ts'
 import { ANY_SLOT, commonSlotOf, databaseSlotOf, keysOf, slotOfKeys } from './routes.ts'
 import { changeSetting, settingOf } from './settings.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
@@ -109,13 +109,17 @@ export class Router {
     const { input, shards } = this.ctx
     const entry = shards.routes.find(args)
     const slot = this.slotOf(entry, args)
-    if (slot === TASK) {
-      if (entry?.name === 'multi' && this.mayPipeline) return this.takeMulti(entry)
-      const isPlain = this.repliesPlainly && this.subscriptions.isPlainChange(entry, args)
-      return isPlain ? this.takeSubscription(args) : this.takeAsTask(entry, args)
-    }
+    const isPlain = slot === TASK && this.repliesPlainly && this.subscriptions.isPlainChange(entry, args)
+    if (isPlain) return this.takeSubscription(args)
+    if (this.subscriptions.isUncounted) return false
+    // A SELECT of the present database does not reach `ClientState.apply`.
+    if (entry?.name === 'select') this.ctx.state.noteChange()
+    if (slot === TASK)
+      return entry?.name === 'multi' && this.mayPipeline
+        ? this.takeMulti(entry)
+        : this.takeAsTask(entry, args)
     const call = new Call(slot)
-    const leg = this.admit(call, slot < 0 ? Kind.barrier : kindOf(entry!, args))
+    const leg = this.admit(call, slot < 0 ? kindWithoutSlot(entry) : kindOf(entry!, args))
     if (leg === null) return false
     this.send(leg, entry, args, call)
     input.drop()
@@ -271,6 +275,8 @@ export class Router {
     const { host, map } = ctx.shards
     const copies = entry.route!.startsWith('split') ? 1 : map.owners.length
     if (copies * weightOf(args) > taskMax(host.budget)) return refuse(ctx, tooLarge('request'))
+    if (entry.name === 'client|list' || entry.name === 'client|kill') return listOrKill(ctx, entry, args)
+    if (entry.name === 'client|info') return describeSelf(ctx, args)
     switch (entry.route!.split(':')[0]) {
       case 'setting':
         return changeSetting(ctx, entry, args)
@@ -279,9 +285,10 @@ export class Router {
       case 'split':
       case 'split-atomic':
         return split(ctx, entry, args)
+      case 'any':
       case 'shards':
       case 'slots':
-        return needsOnlyOneShard(entry, args) ? infoOfOneShard(ctx, args) : toAllShards(ctx, entry, args)
+        return toAllShards(ctx, entry, args)
       case 'used':
         return toUsedShards(ctx, entry, args)
       default:
@@ -339,8 +346,13 @@ function plainSlotOf(entry: CommandEntry | null, args: Args, db: number): number
     case 'keys':
       return slotOfKeys(entry!, args)
     case 'any':
+      // The nodes keep this route for them, which proxies of release 0.7.0 need.
+      return entry?.name === 'config|get' || entry?.name === 'client|info' ? TASK : ANY_SLOT
     case 'query:any':
       return ANY_SLOT
+    case 'setting':
+      // SELECT of the present database changes nothing, so one shard is enough to check the permission.
+      return entry!.name === 'select' && args.integer(1) === db ? ANY_SLOT : TASK
     case 'first':
     case 'query:first':
       return 0

@@ -9,13 +9,14 @@ import { slotOfName } from '../../../shared/bytes/key-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { mayBeNotified } from '../../../shared/pubsub/notified.ts'
 import { Args } from '../../../shared/resp/args.ts'
-import { crossSlotError } from '../../../shared/resp/proxy-shards.ts'
+import { subscriptionKey } from '../../../shared/resp/proxy-shards.ts'
 import { INVALIDATIONS } from '../../../shared/tracking/messages.ts'
 import { type Call, isErrorReply, THIS_SHARD } from './call.ts'
 import type { Leg } from './leg.ts'
+import { bulkOf } from './merge.ts'
 import { ANY_SLOT } from './routes.ts'
 import type { ClusterShard } from './slot-map.ts'
-import { ask, type ClientContext, PING, refuse, repeatAt, type Task, textOf, wordsOf } from './task.ts'
+import { ask, type ClientContext, PING, repeatAt, type Task, textOf, wordsOf } from './task.ts'
 
 const HOME_MOVED = 'slot 0 has moved'
 
@@ -23,9 +24,13 @@ export class Subscriptions {
   /** The leg with its channels and patterns, if it has any. */
   private home: Leg | null = null
   private readonly mirrors = new Set<Leg>()
-  /** The mirrors' subscriptions, each prefixed with 1 for a pattern or 0 for a channel. */
+  /** The mirrors' subscriptions, by `subscriptionKey`. */
   private readonly notified = new Set<string>()
   private readonly shardChannels = new Map<string, Leg>()
+  /** The channels and the patterns that the census has of this client. */
+  private readonly counted = { channels: new Set<string>(), patterns: new Set<string>() }
+  /** The census's version after this client's last change, or 0 once the primaries have that. */
+  private censusVersion = 0
   private readonly ctx: ClientContext
 
   constructor(ctx: ClientContext) {
@@ -66,11 +71,39 @@ export class Subscriptions {
     return false
   }
 
+  /** Whether a script might not count its subscriptions yet. Its replies and other requests wait for that. */
+  get isUncounted(): boolean {
+    const { censusVersion, ctx } = this
+    if (censusVersion !== 0 && ctx.shards.census.isKnown(censusVersion, ctx)) this.censusVersion = 0
+    return this.censusVersion !== 0
+  }
+
+  /** Brings the census up to date after a request about these names, or about all if there are none. */
+  private count(leg: Leg | null, isPattern: boolean, names: readonly string[]): void {
+    const { census } = this.ctx.shards
+    const counted = this.counted[isPattern ? 'patterns' : 'channels']
+    for (const name of names.length > 0 ? names : counted) {
+      const isSubscribed = leg?.session.state.hasSubscription(name, isPattern) === true
+      if (isSubscribed === counted.has(name)) continue
+      counted[isSubscribed ? 'add' : 'delete'](name)
+      census.change(subscriptionKey(name, isPattern), isSubscribed ? 1 : -1)
+      this.censusVersion = census.version
+    }
+    this.countSubscriber()
+  }
+
+  private countSubscriber(): void {
+    const { counted, ctx, shardChannels } = this
+    const total = counted.channels.size + counted.patterns.size + shardChannels.size
+    ctx.shards.census.subscribers[total > 0 ? 'add' : 'delete'](this)
+  }
+
   clear(): void {
     this.home = null
     this.mirrors.clear()
     this.notified.clear()
     this.shardChannels.clear()
+    for (const isPattern of [false, true]) this.count(null, isPattern, [])
   }
 
   /**
@@ -92,7 +125,9 @@ export class Subscriptions {
 
   /** Sends a plain change. */
   send(leg: Leg, args: Args, call: Call): void {
+    const [verb, ...names] = wordsOf(args)
     call.onAnswer = () => {
+      this.count(leg, /^p/i.test(verb!), names)
       if (leg.session.state.hasChannelsOrPatterns) this.settleAt(leg)
       else this.home = null
     }
@@ -116,7 +151,8 @@ export class Subscriptions {
     const isPattern = name.startsWith('p')
     const names = wordsOf(args).slice(1)
     const mirrored = names.filter(each => mayBeNotified(each, isPattern))
-    const keyOf = (each: string): string => `${Number(isPattern)}${each}`
+    const keyOf = (each: string): string => subscriptionKey(each, isPattern)
+    this.count(leg, isPattern, names)
     const isLeaving = name.includes('un')
     if (!isLeaving) {
       if (!this.settleAt(leg)) return
@@ -138,16 +174,31 @@ export class Subscriptions {
     output.confirm(reply)
   }
 
+  /** A node takes only the channels of one slot in a request. */
   private *joinShardChannels(args: Args): Task {
-    const { ctx } = this
+    const { ctx, shardChannels } = this
     const { legs, output } = ctx
     const names = wordsOf(args).slice(1)
-    const slot = slotOfName(names[0]!)
-    const other = names.find(each => slotOfName(each) !== slot)
-    if (other !== undefined) return yield* refuse(ctx, crossSlotError([names[0]!, other]))
-    const { leg, reply } = yield* ask(ctx, args, slot, () => legs.sideAt(legs.ownerOf(slot)))
-    if (isErrorReply(reply)) return output.reply(reply)
-    for (const name of names) this.confirm('ssubscribe', name, this.shardChannels.set(name, leg).size)
+    const bySlot = Map.groupBy(names, slotOfName)
+    const legAt = (slot: number): Leg => legs.sideAt(legs.ownerOf(slot))
+    if (bySlot.size > 1) {
+      // If the user lacks one of the channels, it gets none. A node checks that before the slots.
+      const slot = slotOfName(names[0]!)
+      const { reply } = yield* ask(ctx, args, slot, () => legAt(slot))
+      if (!textOf(reply).startsWith('-CROSSSLOT')) return output.reply(reply)
+    }
+    const joined = new Map<number, Leg>()
+    for (const [slot, some] of bySlot) {
+      const { leg, reply } = yield* ask(ctx, Args.ofList(['SSUBSCRIBE', ...some]), slot, () => legAt(slot))
+      if (!isErrorReply(reply)) joined.set(slot, leg)
+      else if (joined.size === 0) return output.reply(reply)
+      else return ctx.close({ reason: 'state', trouble: 'a shard has refused its part of SSUBSCRIBE' })
+    }
+    for (const name of names)
+      this.confirm('ssubscribe', name, shardChannels.set(name, joined.get(slotOfName(name))!).size)
+    // A slot may have moved while the later ones were asked for.
+    const gap = joined.size > 1 ? this.gap : null
+    if (gap !== null) ctx.close({ reason: 'missed-messages', trouble: gap })
   }
 
   private *leaveShardChannels(args: Args): Task {
@@ -169,7 +220,7 @@ export class Subscriptions {
   /** Writes the confirmation with the client's total, because each shard counts only its own channels. */
   private confirm(kind: string, name: string, count: number): void {
     const { output, state } = this.ctx
-    const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`
-    output.confirm(`${state.isResp3 ? '>' : '*'}3\r\n${bulk(kind)}${bulk(name)}:${count}\r\n`)
+    this.countSubscriber()
+    output.confirm(`${state.isResp3 ? '>' : '*'}3\r\n${bulkOf(kind)}${bulkOf(name)}:${count}\r\n`)
   }
 }

@@ -32,6 +32,7 @@ export interface ClientContext extends Gatherer {
    * calls.
    */
   caching: Args | null
+  flushSoon(): void
   /** Pauses routing for a time that doubles with the number of failed attempts. */
   backOff(tries: number): void
   /** Closes the client. The task must return without doing anything else. */

@@ -6,8 +6,8 @@
  */
 import { Args, keywordOf } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { SIDE_IDS } from '../../../shared/resp/proxy-shards.ts'
 import { type Call, isErrorReply } from './call.ts'
-import { SIDE_IDS } from './legs.ts'
 import type { ClusterShard } from './slot-map.ts'
 import { type ClientContext, type Task, textOf, wordsOf } from './task.ts'
 

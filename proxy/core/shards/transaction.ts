@@ -8,18 +8,19 @@
 import { slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 import { conditionKeys } from '../../../shared/command/exec-conditions.ts'
+import { nestingOf } from '../../../shared/command/nesting.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
-import { crossSlotError, USE_DATABASE } from '../../../shared/resp/proxy-shards.ts'
+import { crossSlotError, strayChannelError, USE_DATABASE } from '../../../shared/resp/proxy-shards.ts'
 import type { Notable } from '../notable.ts'
 import { Call, isErrorReply } from './call.ts'
-import { SPAN_REMEDY } from './fan-out.ts'
+import { askShards, type ShardReplies, SPAN_REMEDY, wholeOf } from './fan-out.ts'
 import type { Leg } from './leg.ts'
+import { elementsOf, isNull, listOf } from './merge.ts'
 import { ANY_SLOT, databaseSlotOf, keysOf, slotOfCondition } from './routes.ts'
 import { taskMax, tooLarge, weightOf } from './sizes.ts'
 import { loadScripts, MULTI, type Queued, runSpanning } from './spanning.ts'
 import { ask, type ClientContext, refusal, refuse, type Task } from './task.ts'
-import { decidesSlot, fitsAnySlot } from './transaction-commands.ts'
 
 const DISCARD = Args.of('DISCARD')
 const UNWATCH = Args.of('UNWATCH')
@@ -40,6 +41,7 @@ interface Place {
   readonly db: number
   slot: number
   readonly key: string
+  readonly isChannel?: boolean
 }
 
 export class Transaction {
@@ -58,6 +60,10 @@ export class Transaction {
   private doom: string | null = null
   /** Its keys span several slots, which `cross-shard-writes` allows. */
   private isSpanning = false
+  /** It has a PUBLISH or PUBSUB, so without keys it runs at the shard of slot 0. */
+  private publishes = false
+  /** The queued requests such as INFO, which the other shards answer just before EXEC. */
+  private readonly reports = new Map<Args, { readonly entry: CommandEntry; replies: ShardReplies }>()
   /** The slot of the watched keys and the leg that watches them. The leg is null once the slot has moved. */
   private watch: { readonly place: Place; leg: Leg | null } | null = null
   /**
@@ -76,7 +82,8 @@ export class Transaction {
   }
 
   clear(): void {
-    this.isOpen = this.isSpanning = false
+    this.isOpen = this.isSpanning = this.publishes = false
+    this.reports.clear()
     this.doom = this.place = this.leg = this.watch = null
     this.queued = []
     this.bytes = this.weight = 0
@@ -93,10 +100,14 @@ export class Transaction {
 
   /** The task for a transaction command, or for any request while the transaction is open. */
   serve(entry: CommandEntry | null, args: Args): Task {
-    if (this.hasWatchMoved && this.watch !== null) this.watch.leg = null
-    this.hasWatchMoved = false
+    this.noteMovedWatch()
     if (this.isOpen || entry!.name === 'multi') return this.advance(entry, args)
     return entry!.name === 'watch' ? this.watchKeys(entry!, args) : this.answerOutside(entry!, args)
+  }
+
+  private noteMovedWatch(): void {
+    if (this.hasWatchMoved && this.watch !== null) this.watch.leg = null
+    this.hasWatchMoved = false
   }
 
   private *watchKeys(entry: CommandEntry, args: Args): Task {
@@ -142,6 +153,7 @@ export class Transaction {
     const ends = last.entry?.name === 'exec' || last.entry?.name === 'discard'
     const isExec = last.entry?.name === 'exec' && conditionKeys(last.args) !== null
     const isOwnExec = (): boolean => isExec && this.ownResult !== null
+    if (isExec && this.doom === null) yield* this.askForReports()
     const replies = yield* this.send(steps, begins, isOwnExec)
     if (replies === null) return
     const isLeftOpen = (leg: Leg): boolean => leg.session.isInMulti && (leg !== this.leg || isOwnExec())
@@ -159,10 +171,30 @@ export class Transaction {
       else this.queued.push(step)
     }
     if (!ends) return void (this.isOpen || this.forget())
-    if (!isOwnExec() || !this.isOpen) output.reply(replies.at(-1)!)
-    else output.reply(this.ownResult || (yield* runSpanning(this.ctx, this.queued)))
+    if (!isExec || !this.isOpen) output.reply(replies.at(-1)!)
+    else if (!isOwnExec()) output.reply(this.completed(replies.at(-1) as Uint8Array, this.leg))
+    else output.reply(this.ownResult || this.completed(yield* runSpanning(this.ctx, this.queued), null))
     // A server that has refused DISCARD is still in the transaction.
     if (!this.leg?.session.isInMulti) this.end()
+  }
+
+  /** It precedes EXEC, because the reply of a transaction that has run must not wait for another shard. */
+  private *askForReports(): Task {
+    for (const [args, report] of this.reports) report.replies = yield* askShards(this.ctx, report.entry, args)
+    this.noteMovedWatch()
+  }
+
+  /** Adds the other shards' parts to the reports in the reply to EXEC, which has come from that leg. */
+  private completed(reply: Uint8Array, leg: Leg | null): Uint8Array {
+    if (this.reports.size === 0 || isErrorReply(reply) || isNull(reply)) return reply
+    const elements = elementsOf(reply).map((element, i) => {
+      const { args } = this.queued[i]!
+      const report = this.reports.get(args)
+      if (report === undefined || isErrorReply(element)) return element
+      if (leg !== null && report.replies.has(leg.shard)) report.replies.set(leg.shard, element)
+      return wholeOf(this.ctx, report.entry, args, report.replies)
+    })
+    return listOf(elements)
   }
 
   private end(): void {
@@ -227,9 +259,11 @@ export class Transaction {
   private objection(entry: CommandEntry, args: Args): string | null {
     const { name, route } = entry
     const { db } = this.ctx.state
-    const isOfDatabase = databaseSlotOf(entry, db) !== undefined
-    if (!isOfDatabase && fitsAnySlot(entry, args, db)) return null
-    if (!isOfDatabase && !decidesSlot(entry)) {
+    const nesting = nestingOf(entry, args, db)
+    this.publishes ||= route === 'first'
+    if (nesting === 'report') this.reports.set(args, { entry, replies: new Map() })
+    if (nesting === 'report' || nesting === 'anywhere') return null
+    if (nesting === 'never') {
       const why = name === 'select' ? 'stays in its database' : 'runs on one of the shards'
       const remedy = databaseSlotOf(entry, 1) === undefined ? '' : `. ${USE_DATABASE}`
       return `ERR '${name}' cannot be part of a transaction, which ${why}${remedy}`
@@ -263,7 +297,8 @@ export class Transaction {
     const { db } = this.ctx.state
     const slot = databaseSlotOf(entry, db)
     if (slot !== undefined) return [{ db, slot, key: args.text(keys[0] ?? 0) }]
-    return keys.map(i => ({ db, slot: slotOfArgument(args, i), key: args.text(i) }))
+    const isChannel = entry.route === 'channel'
+    return keys.map(i => ({ db, slot: slotOfArgument(args, i), key: args.text(i), isChannel }))
   }
 
   /**
@@ -277,8 +312,7 @@ export class Transaction {
   ): Task<(Uint8Array | string)[] | null> {
     const { ctx } = this
     const { legs } = ctx
-    const publishes = [...this.queued, ...steps].some(({ entry }) => entry?.route === 'first')
-    const route = new Call(this.place?.slot ?? (publishes ? 0 : ANY_SLOT))
+    const route = new Call(this.place?.slot ?? (this.publishes ? 0 : ANY_SLOT))
     for (;;) {
       const stays = route.slot === ANY_SLOT && this.leg?.session.isInMulti
       const leg = stays ? this.leg! : legs.legFor(route)
@@ -301,7 +335,7 @@ export class Transaction {
       const begin = (): void => {
         for (const reply of replies(steps.slice(0, -1))) ctx.output.reply(reply)
       }
-      if (exec) ctx.output.taskReplies.allowStreaming({ calls: [exec], begin })
+      if (exec && this.reports.size === 0) ctx.output.taskReplies.allowStreaming({ calls: [exec], begin })
       if (calls.length > 0) yield
       const withdrawn = calls.find(({ isAnswered }) => !isAnswered)
       const opening = begins || earlier === this.queued ? calls[0] : undefined
@@ -336,6 +370,8 @@ export class Transaction {
 
 /** The databases differ if SELECT has followed WATCH. */
 function apartError(a: Place, b: Place): string {
+  const channel = [b, a].find(({ isChannel }) => isChannel)
+  if (a.db === b.db && channel !== undefined) return `CROSSSLOT ${strayChannelError(channel.key, a.db)}`
   if (a.db === b.db) return crossSlotError([a.key, b.key])
   return `CROSSSLOT A key of database ${a.db} is watched, so one of database ${b.db} must wait for UNWATCH`
 }

@@ -14,6 +14,7 @@ import type { Server } from '../../engine/server.ts'
 import type { Publication } from '../bus/packet.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Crossing, type GossipNode, NEVER } from '../core/state.ts'
+import type { RemoteAudience } from '../routing/remote-audience.ts'
 import type { SlotStats } from '../routing/slot-stats.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { Inbox } from './inbox.ts'
@@ -39,8 +40,10 @@ export class BusMessages implements ClusterMessages {
   private readonly server: Server
   private readonly cluster: Cluster
   private readonly stats: SlotStats
+  private readonly audience: RemoteAudience
 
-  constructor(engine: Engine, cluster: Cluster, stats: SlotStats) {
+  constructor(engine: Engine, cluster: Cluster, stats: SlotStats, audience: RemoteAudience) {
+    this.audience = audience
     this.engine = engine
     this.server = engine.server
     this.cluster = cluster
@@ -58,6 +61,11 @@ export class BusMessages implements ClusterMessages {
 
   private get historyId(): string {
     return this.engine.proxyLinks.reign.historyId()
+  }
+
+  remoteAudience(): RemoteAudience | null {
+    const { topology } = this.cluster
+    return topology.owner(0) === topology.myself ? null : this.audience
   }
 
   // Sending -------------------------------------------------------------------------------------------------

@@ -60,6 +60,11 @@ export class ProxyRoll {
     }))
   }
 
+  /** Those that are connected, and still ask. */
+  watching(): Pick<Entry, 'client' | 'proxy'>[] {
+    return [...this.entries.values()].filter(entry => this.isWatching(entry))
+  }
+
   /** The codes of what is wrong with them. */
   conditions(takesWrites: boolean): string[] {
     return [...ofShardProxies(distinctProxies(this.list()), takesWrites)].map(({ code }) => code)

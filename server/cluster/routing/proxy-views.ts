@@ -10,9 +10,13 @@ import type { Cluster } from '../cluster.ts'
 import { NodeFlag } from '../cluster-node.ts'
 import type { GossipNode } from '../core/state.ts'
 import { ProxyRoll } from './proxy-roll.ts'
+import { RemoteAudience } from './remote-audience.ts'
 
 export class ProxyViews {
   readonly roll: ProxyRoll
+  readonly audience: RemoteAudience = new RemoteAudience(() =>
+    this.roll.watching().map(({ client }) => client),
+  )
   /** The last view that each has got. */
   private readonly watchers = new Map<Client, string>()
   private readonly server: Server
@@ -35,6 +39,15 @@ export class ProxyViews {
     this.watchers.set(client, view)
     this.roll.note(client, details)
     return isKnown ? '' : view
+  }
+
+  /**
+   * A field of INFO, from which a proxy counts each client once: the legs at this node, and then the run ID,
+   * the clients and the subscribers of each proxy.
+   */
+  describeClients(legs: number): string {
+    const proxies = this.roll.watching().map(({ proxy }) => proxy)
+    return [legs, ...proxies.map(each => `${each.runId} ${each.clients} ${each.subscribers ?? 0}`)].join()
   }
 
   private forgetClosed(): void {
@@ -77,6 +90,7 @@ export class ProxyViews {
       bulkMax: Math.min(settings.protoMaxBulkLen, Number.MAX_SAFE_INTEGER),
       inputMax: Math.min(store.number('client-query-buffer-limit'), Number.MAX_SAFE_INTEGER),
       requiresFullCoverage: options.requiresFullCoverage,
+      takesCensus: true,
     } satisfies ClusterView)
   }
 }

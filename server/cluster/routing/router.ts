@@ -7,8 +7,14 @@ import { SLOT_COUNT, slotOfDatabase } from '../../../shared/bytes/key-slot.ts'
 import { type Client, clientState, type Queued } from '../../../shared/client/client.ts'
 import { routedCursor, slotOfArgument, usesDatabase } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
+import { fitsScript } from '../../../shared/command/nesting.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import { crossSlotError, USE_DATABASE, undeclaredKeyError } from '../../../shared/resp/proxy-shards.ts'
+import {
+  crossSlotError,
+  strayChannelError,
+  USE_DATABASE,
+  undeclaredKeyError,
+} from '../../../shared/resp/proxy-shards.ts'
 import { requestsOfExec } from '../../engine/exec-requests.ts'
 import {
   CROSS_SLOT,
@@ -24,6 +30,7 @@ import { usesIpv6, usesTls } from '../client-network.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { whereIs } from '../core/advice.ts'
 import type { Topology } from '../topology.ts'
+import { surveyLegs } from './leg-survey.ts'
 import { OpenSlots } from './open-slots.ts'
 import { SlotStats } from './slot-stats.ts'
 
@@ -45,6 +52,7 @@ export class SlotRouter implements Router {
   readonly topology: Topology
   readonly stats: SlotStats
   readonly openSlots: OpenSlots
+  readonly surveyLegs: Router['surveyLegs'] = surveyLegs
   /** The slot of the request that `route` has looked at last, or `NO_SLOT`. */
   private slot: number
   private readonly server: Server
@@ -269,14 +277,17 @@ function changesDatabase(client: Client, { name }: CommandEntry, args: Args): bo
 /** The error for a call of a script whose outcome would depend on the shard to which a proxy has sent it. */
 function confined(client: Client, entry: CommandEntry, args: Args, { request }: RoutedScript): string | null {
   if (client.db !== 0 && usesDatabase(entry)) return null
-  if (entry.route === 'cursor' || entry.route?.startsWith('slots:')) {
-    const remedy = usesDatabase(entry) ? `. ${USE_DATABASE}` : ''
-    return `Script attempted to run '${entry.name}', which would cover only one of the shards${remedy}`
+  if (!fitsScript(entry, args, client.db)) {
+    const remedy = entry.name === 'info' ? '. INFO SERVER is allowed' : ''
+    const cause = `Script attempted to run '${entry.name}', which would cover only one of the shards`
+    return cause + (usesDatabase(entry) ? `. ${USE_DATABASE}` : remedy)
   }
   const slot = client.db === 0 ? declaredSlot(request) : slotOfDatabase(client.db)
   const { at, count } = routedArguments(entry, args)
   const other = at.subarray(0, count).find(i => slotOfArgument(args, i) !== slot)
-  return other === undefined ? null : undeclaredKeyError(args.text(other))
+  if (other === undefined) return null
+  const name = args.text(other)
+  return hasShardChannels(entry) ? strayChannelError(name, client.db) : undeclaredKeyError(name)
 }
 
 /** The client of a proxy may not know of slots. */

@@ -6,15 +6,19 @@ import type { NodeContext } from '../../subsystems.ts'
 
 const DETAILS_MAX = 2048
 
-export const SHARD_VERBS: readonly string[] = ['SHARDS', 'ROUTES', 'LIST']
+export const SHARD_VERBS: readonly string[] = ['SHARDS', 'ROUTES', 'CENSUS', 'LIST']
 
-/** `PROXY SHARDS <details>`, `PROXY ROUTES` and `PROXY LIST`, for a client that may run PROXY. */
+/** The verbs of `SHARD_VERBS`, for a client that may run PROXY. */
 export function answerAboutShards({ client, commands, node, reply }: NodeContext, args: Args): void {
   const views = node.proxyViews
   if (views === null) return reply.error('ERR This instance has cluster support disabled')
   if (!args.is(1, 'LIST')) client.set(clientState.watchesShards | clientState.noEvict)
   if (args.is(1, 'SHARDS'))
     return reply.bulkText(views.ask(client, args.argc > 2 ? args.text(2, DETAILS_MAX) : ''))
+  if (args.is(1, 'CENSUS')) {
+    views.audience.note(client, args)
+    return reply.integer((args.argc > 2 && args.integer(2)) || 0)
+  }
   if (args.is(1, 'ROUTES'))
     return reply.bulkText(JSON.stringify([...commands.byName].map(([name, entry]) => routeOf(entry, name))))
   const all = views.roll.list()

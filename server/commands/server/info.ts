@@ -8,6 +8,7 @@ import { visibleIndexes } from '../search/rights.ts'
 export const info = infoCommand(SECTIONS, (ctx: NodeContext, args) => {
   const subject = new Subject(ctx)
   subject.showsIndex = visibleIndexes(ctx, args)
+  subject.isRouted = ctx.client.link?.isRouted === true
   // For the next answer.
   if (args.argc === 2 && args.is(1, 'HEALTH')) subject.process.resources?.checkDisk()
   return subject

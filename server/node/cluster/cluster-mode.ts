@@ -111,7 +111,8 @@ export class ClusterMode implements BusPort {
     parts.cron.listeners.push(() => openSlots.prune())
     hideMovingSlots(server, cluster.topology, replication)
     this.proxyViews = new ProxyViews(server, cluster, () => parts.deployment.id)
-    this.messages = server.clusterMessages = new BusMessages(engine, cluster, router.stats)
+    this.messages = new BusMessages(engine, cluster, router.stats, this.proxyViews.audience)
+    server.clusterMessages = this.messages
     this.role.crossing = () => this.messages.crossing()
     parts.cron.listeners.push(() => this.messages.cron())
     this.handOver = handOverInCluster(cluster, replication, turns)

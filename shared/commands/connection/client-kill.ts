@@ -34,6 +34,7 @@ export const clientKill = command<CommandContext>({
     ['9.0.0', 'New filters: `CAPA`, `DB`, `FLAGS`, `IDLE`, `IP`, `LIB-NAME`, `LIB-VER`, `NAME`, `NOT-...`.'],
   ],
   run(ctx, args) {
+    if (ctx.host.surveyLegs?.(ctx, args)) return
     const { reply, clients } = ctx
     const old = args.argc === 3
     const filter = old ? null : ClientFilter.read(ctx, args, 2, true)

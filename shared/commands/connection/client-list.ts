@@ -45,6 +45,7 @@ export const clientList = command<CommandContext>({
     ['9.0.0', 'New filters: `CAPA`, `DB`, `FLAGS`, `IDLE`, `IP`, `LIB-NAME`, `LIB-VER`, `NAME`, `NOT-...`.'],
   ],
   run(ctx, args) {
+    if (ctx.host.surveyLegs?.(ctx, args)) return
     const filter = ClientFilter.read(ctx, args, 2, false)
     if (filter === null) return
     let text = ''

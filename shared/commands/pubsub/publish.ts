@@ -24,7 +24,8 @@ export const publish = command<CommandContext>({
     const dropped = hello && ctx.client.has(clientState.master)
     if (hello && !dropped && refusesHello(ctx)) return
     const kind = ctx.host.keepMessage?.(args, false) ?? 'plain'
-    ctx.reply.integer(dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), kind))
+    const receivers = dropped ? 0 : ctx.pubsub.publish(args.view(1), args.view(2), kind)
+    ctx.reply.integer(ctx.host.remoteAudience?.()?.receivers(args.text(1)) ?? receivers)
     ctx.host.passMessage?.(args, false, kind)
   },
 })

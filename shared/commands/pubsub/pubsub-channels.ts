@@ -18,10 +18,7 @@ export const pubsubChannels = command<CommandContext>({
   run(ctx, args) {
     if (args.argc > 3) return ctx.reply.error(subcommandSyntax(args, 'PUBSUB'))
     const isShown = (name: string): boolean => ctx.client.link === null || name !== HELLO_CHANNEL
-    replyChannels(
-      ctx,
-      ctx.pubsub.channelNames().keys().filter(isShown),
-      args.argc === 3 ? args.view(2) : null,
-    )
+    const audience = ctx.host.remoteAudience?.() ?? ctx.pubsub
+    replyChannels(ctx, audience.channelNames().keys().filter(isShown), args.argc === 3 ? args.view(2) : null)
   },
 })

@@ -11,7 +11,7 @@ export const pubsubNumpat = command<CommandContext>({
   complexity: 'O(1)',
   flags: ['pubsub', 'loading', 'stale'],
   route: 'first',
-  run({ reply, pubsub }) {
-    reply.integer(pubsub.numpat())
+  run({ host, reply, pubsub }) {
+    reply.integer((host.remoteAudience?.() ?? pubsub).numpat())
   },
 })

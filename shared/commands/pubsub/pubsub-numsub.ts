@@ -12,12 +12,13 @@ export const pubsubNumsub = command<CommandContext>({
   syntax: '[channel...]',
   flags: ['pubsub', 'loading', 'stale'],
   route: 'first',
-  run({ reply, pubsub }, args) {
+  run({ host, reply, pubsub }, args) {
+    const audience = host.remoteAudience?.() ?? pubsub
     reply.array((args.argc - 2) * 2)
     for (let i = 2; i < args.argc; i++) {
       const name = args.text(i)
       reply.bulkText(name)
-      reply.integer(pubsub.numsub(name))
+      reply.integer(audience.numsub(name))
     }
   },
 })

@@ -31,7 +31,7 @@ const CASES = {
     scan: 'EVAL return(redis.call("keys","*")) 0',
     flag: 'EVAL #!lua\tflags=no-cluster\nreturn(1) 0',
     sort: 'SORT list BY weight:*',
-    channels: 'SSUBSCRIBE a b',
+    info: 'EVAL return(redis.call("info")) 0',
     select: 'MULTI; SELECT 3; GET a; EXEC',
     move: 'SELECT 3; MOVE a 4',
     copy: 'COPY {x}1 {x}2 DB 1',
@@ -44,6 +44,8 @@ const CASES = {
     discarded: 'WATCH a; MULTI; DISCARD; WATCH b',
     declared: `EVAL ${SET} 1 {s}1 {s}2`,
     queue: `SELECT 3; MSET a 1 b 2; MULTI; RENAME a c; DBSIZE; EXEC; EVAL ${SET} 0 d; SORT list BY weight:*`,
+    channels: 'SSUBSCRIBE a b',
+    report: 'SELECT 3; MULTI; INFO; DBSIZE; EXEC; EVAL return(redis.call("info","server")) 0',
     sorted: 'SORT {l} BY {l}:* GET #; SORT list BY nosort',
   },
 }

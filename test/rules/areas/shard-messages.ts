@@ -28,7 +28,7 @@ export const rules: Rule[] = [
     'subscriptions are pipelined',
     'for the replies to earlier ones',
     /expected \[ 'old other news' \]/,
-    ['proxy/core/shards/router.ts', 'isPlain ? this.takeSubscription(args)', 'false ? true'],
+    ['proxy/core/shards/router.ts', 'if (isPlain) return this.takeSubscription(args)', ''],
   ),
   relayRule('a home that is not heard yet may have an inbox', 'from the shard of slot 0', /missed-messages/, [
     OUTBOX,

@@ -117,7 +117,7 @@ export const rules: Rule[] = [
   ]),
   mend('a refused SCRIPT FLUSH takes no script from others', /NOSCRIPT/, [
     'proxy/core/shards/fan-out.ts',
-    '&& !replies.every(isErrorReply)',
+    '&& !replies.values().every(isErrorReply)',
     '',
   ]),
   mend(

@@ -4,7 +4,6 @@
  * script's commands after the request that runs it. No argument but a key leaves this file.
  */
 
-import { decidesSlot, fitsAnySlot } from '../../../../proxy/core/shards/transaction-commands.ts'
 import { SortPattern } from '../../../../server/commands/keys/sort-pattern.ts'
 import { routedArguments } from '../../../../server/engine/request-slot.ts'
 import { deletesDocuments } from '../../../../server/search/cluster/changes.ts'
@@ -13,6 +12,7 @@ import { upperCase, wordsOf } from '../../../../shared/bytes/ascii.ts'
 import { slotOfDatabase } from '../../../../shared/bytes/key-slot.ts'
 import { slotOfArgument, usesDatabase } from '../../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../../shared/command/entry.ts'
+import { fitsScript, nestingOf } from '../../../../shared/command/nesting.ts'
 import type { Args } from '../../../../shared/resp/args.ts'
 
 const DATABASE = 'Use a database other than 0 (/1 in the URL), which lives on one shard, as suits a job queue'
@@ -73,7 +73,7 @@ export function isAboutOneNode({ name, parent, route }: CommandEntry): boolean {
 export function mayBeRefused(entry: CommandEntry): boolean {
   const { keys, name, route } = entry
   const hasSeveralKeys = keys.any && keys.only === 0 && !route?.startsWith('split:')
-  const others = /^(exec|ssubscribe|swapdb|move|client\|tracking)$/
+  const others = /^(exec|swapdb|move|client\|tracking)$/
   return hasSeveralKeys || isAboutOneNode(entry) || others.test(name)
 }
 
@@ -112,10 +112,9 @@ export class Judge {
     const places = placesOf(entry, args, db)
     const isAtHome = db !== 0 && usesDatabase(entry)
     const stray = places.find(({ slot }) => slot !== (db === 0 ? place?.slot : slotOfDatabase(db)))
-    const coversAll =
-      entry.route === 'cursor' || entry.route?.startsWith('slots:') || asksAllShards(entry, args)
+    const coversAll = !fitsScript(entry, args, db) || asksAllShards(entry, args)
     const own = changesDatabase(entry, args, db) ? 'select' : reasonOfNode(entry, args, db)
-    const reason = coversAll && !isAtHome ? 'inScript' : own
+    const reason = own ?? (coversAll && !isAtHome ? 'inScript' : null)
     if (reason !== null) this.object({ reason, subject: spelling(entry), keys: keysOf(places) })
     else if (stray === undefined) return
     else this.object({ reason: 'undeclared', subject: script.subject, keys: keysOf([place, stray]) })
@@ -129,11 +128,10 @@ export class Judge {
     if (route === 'node') return isAboutOneNode(entry) ? 'node' : null
     if (isQueued && changesDatabase(entry, args, db)) return 'select'
     if (isQueued && !(db !== 0 && usesDatabase(entry))) {
-      if (!fitsAnySlot(entry, args, db) && !decidesSlot(entry)) return 'inTransaction'
-      if (asksAllShards(entry, args)) return 'inTransaction'
+      if (nestingOf(entry, args, db) === 'never' || asksAllShards(entry, args)) return 'inTransaction'
     }
     const reason = reasonOfNode(entry, args, db)
-    if (reason !== null || places.length < 2) return reason
+    if (reason !== null || places.length < 2 || route === 'subscription') return reason
     if (!route?.startsWith('split')) return 'slots'
     return route.startsWith('split-atomic') && !isQueued ? 'spans' : null
   }
@@ -155,12 +153,9 @@ export class Judge {
   }
 }
 
-/** The proxy gives it to one node, which asks the others. In a transaction or script that cannot wait. */
-function asksAllShards({ name, route }: CommandEntry, args: Args): boolean {
-  return (
-    route?.startsWith('query:') ||
-    (/^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)]))
-  )
+/** The node that gets it asks the others, which a transaction or script cannot wait for. */
+function asksAllShards({ name }: CommandEntry, args: Args): boolean {
+  return /^_?ft\./.test(name) && deletesDocuments([upperCase(name), ...textsOf(args, 1)])
 }
 
 /** What a node of a cluster refuses, whoever sends it. */
