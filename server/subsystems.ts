@@ -129,7 +129,11 @@ export interface LazyCode {
     answerGreeting(ctx: NodeContext, args: Args): void
   }
   proxy(): { runProxy: Run }
-  rare(): Record<RareCommand, Run> & { moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void }
+  rare(): Record<RareCommand, Run> & {
+    answerRestore(ctx: NodeContext, args: Args): boolean
+    moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void
+    runBitfield(ctx: NodeContext, args: Args, readOnly: boolean): void
+  }
   readLimits(): {
     countsWithin(
       ctx: NodeContext,

@@ -1,6 +1,7 @@
 /** The code of small commands that many servers never run. It is loaded as one part. */
 
 export { runArinfo } from './array/arinfo-code.ts'
+export { runBitfield } from './bitmap/bitfield-operations.ts'
 export { runBitop } from './bitmap/bitop-code.ts'
 export { runSlotStats } from './cluster/slot-stats-code.ts'
 export { runHrandfield } from './hash/hrandfield-code.ts'
@@ -9,6 +10,7 @@ export { runCopy } from './keys/copy-code.ts'
 export { runRestoreChunk, runRestoreFinish } from './keys/restore-chunk-code.ts'
 export { moveElements } from './list/move-elements.ts'
 export { runFailover } from './replication/failover-code.ts'
+export { answerRestore } from './replication/replconf-restore.ts'
 export { runHotkeysGet } from './server/hotkeys/hotkeys-get-code.ts'
 export { runHotkeysStart } from './server/hotkeys/hotkeys-start-code.ts'
 export { runMemoryScan } from './server/memory/memory-scan-code.ts'

@@ -1,6 +1,6 @@
 /**
- * The parts of large replies (reply-parts.ts) whose sources a replica has not run yet. Nearly always the proxy
- * has the reply before any of its keys changes, and then they never run.
+ * The parts of large replies (reply-parts.ts) whose sources a replica has not run yet. Nearly always the
+ * proxy has the reply before any of its keys changes, and then they never run.
  *
  * Keys share the places of a fixed table by their hash, whatever their database. A collision only makes the
  * sources run earlier.

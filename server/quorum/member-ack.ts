@@ -25,7 +25,10 @@ export class MemberAck {
   }
   private readonly repetition: Repetition | null
 
-  /** `offsets` are the indexes of the words after ACK, FACK if it has that, and RECEIVED; none without the last. */
+  /**
+   * `offsets` are the indexes of the words after ACK, FACK if it has that, and RECEIVED; none without the
+   * last.
+   */
   constructor(quorum: Quorum, peer: ReplicaPeer, args: Args, offsets: number[]) {
     const at = args.argc - 6
     const readers = args.integer(at + 5)

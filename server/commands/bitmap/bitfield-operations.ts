@@ -35,7 +35,7 @@ const INVALID_TYPE =
   'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.'
 
 /** The operations from argument 2 on; null after writing an error. */
-export function readOperations(ctx: ServerContext, args: Args, readOnly: boolean): FieldOperation[] | null {
+function readOperations(ctx: ServerContext, args: Args, readOnly: boolean): FieldOperation[] | null {
   const operations: FieldOperation[] = []
   let overflow: Overflow = 'WRAP'
   for (let i = 2; i < args.argc;) {
@@ -89,7 +89,7 @@ function readFieldType(args: Args, i: number): FieldType | null {
 }
 
 /** Executes the operations in order on the string at argument 1, and replies. */
-export function runOperations(ctx: ServerContext, args: Args, operations: readonly FieldOperation[]): void {
+function runOperations(ctx: ServerContext, args: Args, operations: readonly FieldOperation[]): void {
   const { reply, db } = ctx
   const { records } = db
   let end = 0
@@ -134,4 +134,9 @@ function valueToSet({ signed, bits }: FieldType, operand: bigint): bigint {
   if (!signed) return BigInt.asUintN(64, operand)
   const distance = 2n ** BigInt(bits - 1) - 1n - operand
   return bits < 64 && distance >= 2n ** 63n ? operand + 2n ** 64n : operand
+}
+
+export function runBitfield(ctx: ServerContext, args: Args, readOnly: boolean): void {
+  const operations = readOperations(ctx, args, readOnly)
+  if (operations !== null) runOperations(ctx, args, operations)
 }

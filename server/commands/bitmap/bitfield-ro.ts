@@ -1,8 +1,7 @@
 import { command, oneKey } from '../../../shared/command/command.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { readOperations, runOperations } from './bitfield-operations.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const bitfieldRo = command<ServerContext>({
+export const bitfieldRo = command<NodeContext>({
   name: 'BITFIELD_RO',
   group: 'bitmap',
   since: '6.0.0',
@@ -12,8 +11,5 @@ export const bitfieldRo = command<ServerContext>({
   syntax: 'key [encoding_offset=GET (encoding offset:integer)]...',
   flags: ['readonly', 'fast'],
   keys: oneKey('RO', 'access'),
-  run(ctx, args) {
-    const operations = readOperations(ctx, args, true)
-    if (operations !== null) runOperations(ctx, args, operations)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.rare().runBitfield(ctx, args, true),
 })

@@ -1,10 +1,9 @@
 import { command } from '../../../shared/command/command.ts'
 import { keyBit } from '../../../shared/command/found-keys.ts'
 import type { Args } from '../../../shared/resp/args.ts'
-import type { ServerContext } from '../../engine/context.ts'
-import { readOperations, runOperations } from './bitfield-operations.ts'
+import type { NodeContext } from '../../subsystems.ts'
 
-export const bitfield = command<ServerContext>({
+export const bitfield = command<NodeContext>({
   name: 'BITFIELD',
   group: 'bitmap',
   since: '3.2.0',
@@ -29,10 +28,7 @@ export const bitfield = command<ServerContext>({
     found.add(1, writes(args) ? keyBit.RW | keyBit.access | keyBit.update : keyBit.RO | keyBit.access)
     return true
   },
-  run(ctx, args) {
-    const operations = readOperations(ctx, args, false)
-    if (operations !== null) runOperations(ctx, args, operations)
-  },
+  run: (ctx, args) => ctx.node.lazyCode.rare().runBitfield(ctx, args, false),
 })
 
 /** Whether any operation changes the string, as far as the arguments can be parsed. */
