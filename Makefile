@@ -47,7 +47,7 @@ bench: $(INSTALLED) ## measure side by side with Valkey and Redis: make bench [A
 	@node --import ./shared/io/typescript-modules.ts test/benchmark/main.ts $(ARGS)
 
 # Each run leaves some 25 MB of buffers, for which V8 would otherwise collect the whole heap every other run.
-sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=async|quorum|cluster|cluster-quorum|backup|busy|proxy|shard-proxy|damage|cluster-damage|members|sites|jobs|job-pairs]; one seed shows its trace
+sim: $(INSTALLED) ## simulate appliances through random faults: make sim [SEEDS=1-2000] [MODE=async|quorum|cluster|cluster-quorum|backup|busy|proxy|shard-proxy|damage|cluster-damage|members|sites|jobs|job-pairs|growth]; one seed shows its trace
 	@node --external-memory-accounted-in-global-limit --initial-old-space-size=512 --single-threaded-gc \
 	  --import ./shared/io/typescript-modules.ts test/simulation/main.ts "$(SEEDS)" "$(MODE)"
 

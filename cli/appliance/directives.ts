@@ -149,11 +149,8 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
   const isWatchedAsNode = nodes.some(node => new Access(node).value('sentinel auth-user') === NODE_USER)
   if (sibling === undefined && (fresh.length === nodes.length || isWatchedAsNode))
     for (const node of servers) writeLines(node, [['shared-config', 'yes']])
-  if (fresh.length === nodes.length && new Access(servers[0]!).value('maxmemory') === '') {
-    const machineMib = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 20
-    for (const node of servers)
-      writeLines(node, [['maxmemory', `${maxmemoryFor(machineMib, servers.length)}mb`]])
-  }
+  if (fresh.length === nodes.length && new Access(servers[0]!).value('maxmemory') === '')
+    for (const node of servers) writeLines(node, [usualMaxmemory(servers.length)])
   const history = join(dataDirectory, BACKUPS)
   const wantsHistory = sibling === undefined && (fresh.length === nodes.length || existsSync(history))
   const keepsFiles = new Setup().with([...new Access(servers[0]!).lines, ...lines]).keepsFiles
@@ -180,6 +177,12 @@ export function applyDirectives(plan: Layout, fresh: readonly Node[], lines: rea
     `${[...new Set([...earlier, ...lines.map(topicOf)])].join('\n')}\n`,
     'latin1',
   )
+}
+
+/** For each of so many servers on this machine. */
+export function usualMaxmemory(servers: number): Line {
+  const machineMib = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / 2 ** 20
+  return ['maxmemory', `${maxmemoryFor(machineMib, servers)}mb`]
 }
 
 /** On a fuller disk `auto` is the lower limit, and an upgrade must not delete backups. */

@@ -1,9 +1,9 @@
 /* `holdfast up` and `holdfast down`, as subcommands. */
 
 import { type Command, Option } from 'commander'
-import { collect } from '../core/flags/flags.ts'
+import { collect, wholeNumber } from '../core/flags/flags.ts'
 import { USUAL } from '../core/local/wording.ts'
-import type { Given } from './up.ts'
+import type { Given } from './given.ts'
 
 /** Commander turns `--no-password` into `password: false`. */
 type Options = Omit<Given, 'password'> & { readonly password?: string | false; readonly fromMake?: boolean }
@@ -38,7 +38,12 @@ export function addAppliance(program: Command): void {
     )
     .option(
       '--shards <number>',
-      'run a cluster, with three servers a shard; another number grows or shrinks it (default: as it is)',
+      'run a cluster of so many shards, with three servers each; the data moves there (default: as it is)',
+    )
+    .option(
+      '--watch <seconds>',
+      'how long to watch the applications before a move from sentinels to shards (default: 60)',
+      wholeNumber,
     )
     .option(
       '--bus-port <port>',
@@ -53,7 +58,10 @@ export function addAppliance(program: Command): void {
     .option('--standby-of <directory>', 'a new appliance is the standby of the one that runs there')
     .option('--maxmemory <bytes>', 'the limit of each server, such as 2gb')
     .option('--set <directive=value>', 'any directive for all servers; may be repeated', collect)
-    .option('--force', 'take a directive that destroys data or locks out; or apply repeated flags again')
+    .option(
+      '--force',
+      'take a harmful directive, apply repeated flags again, or move to shards whatever the watch finds',
+    )
     .option('--tls', 'a new appliance speaks only TLS, with a certificate that it makes')
     .option('--cert <file>', 'the same with this certificate')
     .option('--key <file>', 'its private key')

@@ -102,19 +102,22 @@ export function writeProxyConfig(plan: Layout, port: number, wishes: readonly Li
   ]
   mkdirSync(proxy.directory, { recursive: true })
   if (!existsSync(proxy.configPath)) writeFileSync(proxy.configPath, `${first.join('\n')}\n`)
-  writeLines(proxy, [
+  const lines = [
     // Whether a client needs a certificate is up to the servers.
     ...(authorityOf(plan) === undefined ? [['port', `${port}`]] : tlsLines(port, 'optional')),
     ['control-port', `${port && port + controlOffset}`],
     [isCluster ? 'shards' : 'sentinels', ...peers.map(each => `${host}:${each.port}`)],
     ...wishes,
-  ])
+  ]
+  writeLines(proxy, lines, isCluster ? ['sentinels', 'primary-name'] : [])
 }
 
-/** A spare has missed the rotations since it left, and `up` may have written its file last. */
-function lendLogin({ plan, observer }: Supervisor, proxy: Program): void {
-  const names = plan.nodes.filter(node => !observer.isSpare(node)).map(({ name }) => name)
-  writeLines(proxy, [['logins-from', `../@(${names.join('|')})/${basename(plan.nodes[0]!.configPath)}`]])
+/** @param members a spare has missed the rotations since it left, and `up` may have written its file last */
+export function aimProxy(plan: Layout, members: readonly Program[]): void {
+  identifyProxy(plan)
+  if (plan.shards === 0) return
+  const pattern = `../@(${members.map(({ name }) => name).join('|')})/${basename(members[0]!.configPath)}`
+  writeLines(proxyIn(plan.dataDirectory), [['logins-from', pattern]])
 }
 
 /** A proxy that has outlived its supervisor and all nodes would keep the port from its successor. */
@@ -147,8 +150,11 @@ export async function startProxy(
   isHidden: boolean,
 ): Promise<string> {
   let failure: string | null = `has found no primary within ${READY_WITHIN_MS / 1000} s`
-  identifyProxy(supervisor.plan)
-  if (supervisor.plan.shards > 0) lendLogin(supervisor, proxy)
+  const { observer, plan } = supervisor
+  aimProxy(
+    plan,
+    plan.nodes.filter(node => !observer.isSpare(node)),
+  )
   const process = supervisor.start(proxy, why => {
     failure &&= why
     return failure === null

@@ -1,16 +1,13 @@
 /* `holdfast up`: checks ports and directory, then supervises the appliance until it is told to stop. */
 
 import { existsSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { isatty } from 'node:tty'
 import { QUORUM_MODES } from '../../server/config/settings.ts'
-import { replacedBackup } from '../../shared/health/sync-set.ts'
-import { hasOwnPrimary } from '../../shared/replication/sites.ts'
 import { attempt } from '../core/errors/failure.ts'
 import { Mistake } from '../core/errors/mistake.ts'
-import { Access, accessOf, type Line } from '../core/local/access.ts'
+import { accessOf, type Line } from '../core/local/access.ts'
 import { busyPorts } from '../core/local/busy-ports.ts'
-import { describeCache } from '../core/local/cache.ts'
 import {
   becomeSupervisor,
   directoryProblem,
@@ -24,7 +21,6 @@ import {
   keptServers,
   keptShards,
   orphans,
-  pageLink,
   removePid,
   resolveDirectory,
   restoreConfigs,
@@ -33,67 +29,68 @@ import {
 } from '../core/local/directory.ts'
 import { writeLines } from '../core/local/edit-config.ts'
 import { applyIdentity } from '../core/local/identity.ts'
-import {
-  busSetting,
-  host,
-  type Layout,
-  layout,
-  masterName,
-  mostShards,
-  type Program,
-  portProblem,
-  proxyIn,
-} from '../core/local/layout.ts'
+import { busSetting, type Layout, layout, mostShards, portProblem, proxyIn } from '../core/local/layout.ts'
 import { LocalAppliance } from '../core/local/local.ts'
-import { PARTIAL_COVERAGE } from '../core/local/shard-proxy.ts'
-import { applyTls, authorityOf, type Pems, wishedTls } from '../core/local/tls.ts'
+import { isOfShardProxy, PARTIAL_COVERAGE } from '../core/local/shard-proxy.ts'
+import { applyTls, type Pems, wishedTls } from '../core/local/tls.ts'
 import { commandFor, flagName, type Settings, setting, USUAL, type Words } from '../core/local/wording.ts'
-import { aimHintsAt, programWords, shellWord, spelled } from '../core/output/hints.ts'
-import { count, print, table, warn } from '../core/output/output.ts'
-import { STANDING, WAITING } from '../core/sites/words.ts'
-import { holdsCache, Spares, storeStartsEmpty, wantsCache } from './cache.ts'
-import { applyDirectives, type DirectiveFlags, givenDirectives, statementsOf } from './directives.ts'
+import { aimHintsAt, shellWord, spelled } from '../core/output/hints.ts'
+import { count, print, warn } from '../core/output/output.ts'
+import { Spares, storeStartsEmpty, wantsCache } from './cache.ts'
+import { applyDirectives, givenDirectives, statementsOf } from './directives.ts'
+import type { Given } from './given.ts'
+import { Supervisors } from './growth/supervisors.ts'
+import { FORMER, WishFiles } from './growth/wish.ts'
 import { LastFlags } from './last-flags.ts'
-import {
-  applyPasswords,
-  describePasswords,
-  givenLogins,
-  type LoginFlags,
-  passwordStatement,
-} from './logins.ts'
+import { applyPasswords, givenLogins, passwordStatement } from './logins.ts'
 import { inheritAccess } from './passwords.ts'
 import { checkProxyFlag, chooseProxyPort, endLeftProxy, startProxy, writeProxyConfig } from './proxy-setup.ts'
 import { checkProxyWishes, isForAll, isProxyWish } from './proxy-wishes.ts'
-import { describeMode, hasFormerDefault, noteModeChosen } from './quorum-writes.ts'
+import { hasFormerDefault, noteModeChosen } from './quorum-writes.ts'
 import { needsResize, noteWish, unfinishedShards } from './resize.ts'
-import { modelOf, resemble, type StandbyFlags } from './standby.ts'
+import { modelOf, resemble } from './standby.ts'
 import { Startup } from './startup.ts'
 import { StoredSetup } from './stored-setup.ts'
-import { Supervisor } from './supervisor.ts'
 import { mayShowSecrets } from './url.ts'
+import { welcome } from './welcome.ts'
 
 const starterPollMs = 500
 
-/** As they were typed. */
-export interface Given extends LoginFlags, DirectiveFlags, StandbyFlags {
-  readonly port?: string
-  readonly sentinelPort?: string
-  readonly proxyPort?: string
-  readonly shards?: string
-  readonly busPort?: string
-  readonly data: string
-  readonly acceptLoss?: boolean
-}
-
-export async function up(given: Given, words: Words): Promise<void> {
-  const dataDirectory = resolveDirectory(given.data, words)
-  restoreConfigs(dataDirectory, print)
-  new Spares(dataDirectory).restoreAll(keptLayout(dataDirectory))
+export async function up(typed: Given, words: Words): Promise<void> {
+  const dataDirectory = resolveDirectory(typed.data, words)
+  const isRunning = supervisorPid(keptLayout(dataDirectory)) !== undefined
+  if (!isRunning) {
+    restoreConfigs(dataDirectory, print)
+    new Spares(dataDirectory).restoreAll(keptLayout(dataDirectory))
+  }
+  const given = withoutFormerPorts(typed, dataDirectory)
   const settings = settingsOf(given, dataDirectory, words)
   aimHintsAt({ data: given.data, flags: [] })
+  if (keptShards(dataDirectory) !== 0 || settings.shards === 0)
+    return supervise(given, dataDirectory, words, false)
+  wantsCache(given, dataDirectory, settings, words)
+  if (isRunning) return (await import('./growth/ask.ts')).askToGrow(given, settings, dataDirectory, words)
+  const { shards, port, busPort, maxmemory, set = [], ...forServers } = given
+  const lines = set.filter(text => !isOfShardProxy(text.split(/[ =]/)[0]!))
+  return supervise({ ...forServers, set: lines }, dataDirectory, words, true)
+}
+
+/** A line that names the ports of the servers and sentinels stays right when the shards have others. */
+function withoutFormerPorts(given: Given, dataDirectory: string): Given {
+  const isAboutToGrow = keptShards(dataDirectory) === 0 && given.shards !== undefined
+  const former = keptPorts(isAboutToGrow ? dataDirectory : join(dataDirectory, FORMER))
+  const { port, sentinelPort, ...rest } = given
+  return {
+    ...rest,
+    ...(port !== undefined && Number(port) !== former.port && { port }),
+    ...(sentinelPort !== undefined && Number(sentinelPort) !== former.sentinelPort && { sentinelPort }),
+  }
+}
+
+/** @param grows the appliance has sentinels, and shall move to shards as soon as it serves */
+async function supervise(given: Given, dataDirectory: string, words: Words, grows: boolean): Promise<void> {
+  const settings = settingsOf(given, dataDirectory, words)
   const had = keptShards(dataDirectory)
-  if (had === 0 && settings.shards > 0)
-    throw new Mistake(await (await import('./move-offer.ts')).offerMove(settings, given))
   const cache = wantsCache(given, dataDirectory, settings, words)
   const model = modelOf(given, dataDirectory, settings.shards)
   const mode = given.quorumWrites ?? (model && keptMode(model.dataDirectory)) ?? 'durable'
@@ -111,6 +108,8 @@ export async function up(given: Given, words: Words): Promise<void> {
   if (problem !== undefined) throw new Mistake(problem)
   const resizes = needsResize(plan, settings, words)
   await endLeftProxy(plan)
+  const { wish } = new WishFiles(dataDirectory)
+  if (had && wish !== null) await (await import('./growth/node-files.ts')).finishFiles(wish, dataDirectory)
   const { port: proxyPort, lack } = await chooseProxyPort(given.proxyPort, plan, words)
   const proxy = lack === undefined && proxyPort > 0 ? proxyIn(dataDirectory, proxyPort) : undefined
   const formerProxyPort = keptProxyPort(plan)
@@ -127,15 +126,16 @@ export async function up(given: Given, words: Words): Promise<void> {
   const forProxy = directives.filter(line => isProxyWish(line) || isForAll(line))
   if (lack === undefined || hasShardProxy) writeProxyConfig(plan, proxyPort, forProxy)
   becomeSupervisor(plan)
-  const supervisor = new Supervisor(plan, logins)
+  const supervisors = new Supervisors(plan, logins)
+  const supervisor = supervisors.first
   let stopped: Promise<void> | undefined
   const stop = (): Promise<void> => {
-    stopped ??= supervisor.stop().then(() => removePid(plan.pidPath))
+    stopped ??= supervisors.stop().then(() => removePid(plan.pidPath))
     return stopped
   }
-  const order = plan.shards > 0 ? 'replicas, primaries' : 'sentinels, replicas, primary'
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
+      const order = supervisors.hasShards ? 'replicas, primaries' : 'sentinels, replicas, primary'
       if (!stopped) console.log(`\nStopping: ${order}.`)
       void stop()
     })
@@ -192,8 +192,14 @@ export async function up(given: Given, words: Words): Promise<void> {
       print(last.keeping(`quorum-writes ${startup.mode}`))
     if (ofProxy !== undefined) print('', ...ofProxy.split('\n'))
     if (hasShardProxy && !formerProxyPort) print(...adviceOnCoverage(plan))
-    welcome(supervisor, startup, settings, words, showsSecrets)
-    await supervisor.watch()
+    const greet = (by = supervisor, began = startup): void =>
+      welcome(by, began, settings, words, showsSecrets)
+    if (grows) supervisors.askForShards()
+    const ending = await attempt(supervisors.watch(words, greet))
+    if (ending instanceof Mistake && !stopped) {
+      await stop()
+      throw ending
+    }
   }
   await stop()
   console.log('Stopped.')
@@ -279,7 +285,8 @@ async function obstacle(
     const isOther =
       settings.shards !== (unfinishedShards(plan.dataDirectory) ?? keptShards(plan.dataDirectory))
     const then = isOther && settings.shards > 0 ? ' Then this command changes its number of shards.' : ''
-    return `The appliance in ${data} is already running, pid ${running}; ${down} stops it.${then}`
+    const size = plan.shards > 0 && !isOther ? ` with ${count(plan.shards, 'shard')}` : ''
+    return `The appliance in ${data} is already running${size}, pid ${running}; ${down} stops it.${then}`
   }
   const kept = keptConfigProblem(plan, data, words)
   if (kept) return kept
@@ -327,91 +334,4 @@ function adviceOnCoverage(plan: Layout): string[] {
       `A shard that is down stops the clients of all; "holdfast config set ${name} ${value}" ends that.`,
     ),
   ]
-}
-
-function welcome(
-  supervisor: Supervisor,
-  startup: Startup,
-  settings: Settings,
-  words: Words,
-  showsToken: boolean,
-): void {
-  const { plan, observer } = supervisor
-  const down = commandFor(words, 'down', { ...settings, data: plan.dataDirectory })
-  const proxies = [...supervisor.processes.keys()].filter(
-    each => each.kind === 'proxy' && supervisor.pidOf(each),
-  )
-  print('', ...tableOf([...proxies, ...plan.nodes], supervisor, startup))
-  const primary = plan.nodes.find(node => observer.primaries.has(node))
-  const sentinels = plan.nodes.filter(node => node.kind === 'sentinel')
-  const members = plan.nodes.filter(node => !observer.isSpare(node))
-  const first = sentinels[0] ?? members[0] ?? plan.nodes[0]!
-  const dashboard = sentinels[0] ?? members.findLast(node => node !== primary) ?? first
-  const { siteRole } = observer
-  const state = startup.awaitsSite ? WAITING : siteRole && STANDING[siteRole]
-  const standing = `This site ${state}. "holdfast site status" shows both sites.`
-  if (holdsCache(plan)) {
-    const { setup } = new StoredSetup([new Access(plan.nodes[0]!)])
-    print('', ...describeCache(setup.shown('maxmemory'), setup.text('maxmemory-policy')))
-    if (startup.mode === 'no') console.log(describeMode(startup.mode, words))
-  } else console.log(`\n${siteRole === null ? describeMode(startup.mode, words) : spelled(standing)}`)
-  if (startup.takesWrites && new Access(plan.nodes[0]!).value('backup-to') !== '')
-    console.log(spelled('It keeps a history: "holdfast restore --before-flush" undoes a FLUSHALL.'))
-  for (const line of describePasswords(plan.nodes)) console.log(spelled(line))
-  const authority = authorityOf(plan)
-  if (authority !== undefined) console.log(`Clients need TLS, and must trust ${fromHere(authority)}.`)
-  for (const { name, directory } of plan.nodes) {
-    const kept = join(directory, 'dump.rdb.replaced')
-    if (existsSync(kept)) warn(replacedBackup(name, kept))
-  }
-  for (const text of startup.losses) warn(text)
-  const tool = (name: string) => `${programWords()} ${name} --data ${shellWord(plan.dataDirectory)}`
-  if (showsToken) console.log(`\nOpen the dashboard: ${pageLink(dashboard)}`)
-  else console.log(`\nGet the link to the dashboard: ${tool('url')} --dashboard`)
-  console.log(`Or ask: ${tool('status')}`)
-  const [promotion, clients] =
-    plan.shards > 0
-      ? ['a replica takes over', `Cluster clients start from any node, such as ${host}:${first.port}`]
-      : [
-          'the sentinels promote a replica',
-          `Clients ask the sentinels on ${sentinels.map(({ port }) => port).join(', ')} for ${masterName}`,
-        ]
-  if (startup.takesWrites)
-    console.log(
-      `\nTry it: ${tool('cli')} set greeting hello, then kill -9 ${primary && supervisor.pidOf(primary)} ` +
-        `and watch here how ${promotion} and the dead node returns as one.`,
-    )
-  if (proxies.length === 0 || plan.shards > 0) console.log(`${clients}.`)
-  if (proxies.length === 0 && plan.shards > 0)
-    console.log(
-      `For other clients, ${flagName(words, 'proxyPort')} starts a proxy with one URL for all shards.`,
-    )
-  console.log(`Ctrl-C here, or ${down} elsewhere, stops everything.\n`)
-}
-
-function tableOf(programs: readonly Program[], supervisor: Supervisor, { absent }: Startup): string[] {
-  const { plan, observer } = supervisor
-  const roleOf = (node: Program): string => {
-    if (absent.has(node)) return 'failed'
-    if (node.kind !== 'server') return node.kind
-    if (observer.isSpare(node)) return 'spare'
-    if (!hasOwnPrimary(observer.siteRole)) return observer.siteRole!
-    return observer.primaries.has(node) ? 'primary' : 'replica'
-  }
-  const rows = programs.map(node => [
-    `${node.shard ?? 'all'}`,
-    roleOf(node),
-    `${host}:${node.port}`,
-    `${supervisor.pidOf(node) ?? '-'}`,
-    `http://${host}:${node.controlPort}`,
-    fromHere(node.logPath),
-  ])
-  const all = [['SHARD', 'ROLE', 'ADDRESS', 'PID', 'CONTROL PLANE', 'LOG'], ...rows]
-  return table(plan.shards > 0 ? all : all.map(row => row.slice(1)), 3)
-}
-
-/** As it is typed here; a path that leads out of this directory stays whole. */
-function fromHere(path: string): string {
-  const way = relative(process.cwd(), path)
-  return way.startsWith('..') ? path : way
 }

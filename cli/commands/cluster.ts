@@ -25,6 +25,30 @@ export function addCluster(program: Command): void {
     .argument('<nodes...>', 'host:port of each, as the nodes reach each other')
     .option('--replicas <number>', 'the replicas of each shard', wholeNumber, 1)
     .action((nodes, flags) => run(async () => (await commands()).createCluster(nodes, flags)))
+  change('adopt', 'move a running deployment with sentinels into an empty cluster, behind the same URL')
+    .argument('<deployment>', 'one of its servers or sentinels')
+    .argument('[cluster]', CLUSTER)
+    .option(
+      '--for <seconds>',
+      'how long to watch the applications first (default: 60); 0 for not at all',
+      wholeNumber,
+    )
+    .option('--force', 'move even if shards would refuse some of their requests')
+    .option(
+      '--cross-shard-writes',
+      'let MSET and transactions without WATCH span slots, without being atomic',
+    )
+    .addOption(
+      new Option('--pipeline-order <order>', "the proxies' directive").choices([
+        'connection',
+        'release',
+        'slot',
+      ]),
+    )
+    .option('--drop', 'give up an unfinished move')
+    .action((from, to, flags) =>
+      run(async () => (await import('../jobs/growth/command.ts')).adopt(from, to, flags)),
+    )
   const codes = '0 healthy, 2 problems, 1 no node could be asked'
   addStatusFlags(tool(cluster, 'check', 'show the shards, and what is wrong', codes))
     .argument('<cluster>', CLUSTER)

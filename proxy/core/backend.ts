@@ -52,6 +52,6 @@ export interface Backend {
 
 /** What a backend needs of its proxy. */
 export interface Host extends Common {
-  report(): ProxyReport
+  report(to: Backend): ProxyReport
   details(): ProxyDetails
 }

@@ -93,7 +93,7 @@ export class ClientState {
       ...(this.isResp3 ? [['HELLO', '3']] : []),
       ...this.tracking.values(),
       ...[...this.subscriptions].flatMap(([verb, names]) => [...names].map(name => [verb, name])),
-      ...(this.caching?.number === answered ? [this.caching.words] : []),
+      ...this.cachingAfter(answered),
     ]
   }
 
@@ -104,6 +104,16 @@ export class ClientState {
 
   hasSubscription(name: string, isPattern: boolean): boolean {
     return this.subscriptions.get(isPattern ? 'PSUBSCRIBE' : 'SUBSCRIBE')?.has(name) === true
+  }
+
+  /** The names that this command has subscribed to. */
+  subscribedBy(verb: 'SUBSCRIBE' | 'PSUBSCRIBE' | 'SSUBSCRIBE'): string[] {
+    return [...(this.subscriptions.get(verb) ?? [])]
+  }
+
+  /** The CLIENT CACHING that applies after that many requests, if there is one. */
+  cachingAfter(answered: number): Words[] {
+    return this.caching?.number === answered ? [this.caching.words] : []
   }
 
   /** Takes over what its client has set at other shards, but no subscription. */

@@ -1,5 +1,6 @@
 /** What a session needs of its proxy and of its client, and how a client's connection ends. */
 import { latin1Bytes } from '../../shared/bytes/text.ts'
+import type { ConnectionEvents, Incoming } from '../../shared/ports/network.ts'
 import type { Transport } from '../../shared/ports/transport.ts'
 import type { Args } from '../../shared/resp/args.ts'
 import type { Attachment } from '../../shared/resp/proxy-protocol.ts'
@@ -7,6 +8,7 @@ import type { Abandonment } from '../../shared/resp/proxy-resends.ts'
 import type { Address } from '../config/directives.ts'
 import type { Budget } from './budget.ts'
 import type { Departed } from './departed.ts'
+import type { Estate } from './estate.ts'
 import type { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import type { CloseReason, Stats } from './stats.ts'
@@ -25,6 +27,7 @@ export interface Hub<Session> {
   readonly ports: ProxyPorts
   readonly trunks: Trunks
   readonly departed: Departed
+  readonly heir: Inheritor
   readonly stats: Stats
   readonly deploymentId: string
   readonly primary: Address | null
@@ -88,4 +91,13 @@ export function endClient(
   proxy.stats.closed[reason]++
   proxy.ports.log.verbose(`Closed ${addr}: ${reason}`)
   if (!/^(client|server|drain)$/.test(reason)) proxy.warn(`Closing connections (${reason}) after: ${trouble}`)
+}
+
+/** Takes the clients of a deployment that has grown to shards. */
+export interface Inheritor {
+  /** Whether the move is decided, and the shards are known. */
+  readonly isReady: boolean
+  /** A primary has sent its record of a growth, or ''. It `isFinal` if that has sent a session on. */
+  hear(json: string, isFinal: boolean): void
+  take(client: Incoming, origin: ClientOrigin, estate: Estate): ConnectionEvents
 }

@@ -25,6 +25,11 @@ export class Listener {
     this.state = state
   }
 
+  /** For subscriptions that come from another deployment. */
+  beginAt(mark: string): void {
+    this.mark = mark
+  }
+
   /** A whole message is on its way to the client. */
   count(): void {
     if (!this.isAside) this.heard++

@@ -10,11 +10,12 @@ import { hasShards } from '../config/directives.ts'
 import type { Backend, Guest, Host } from './backend.ts'
 import { Budget } from './budget.ts'
 import { DRAIN_TICK_MS, Drain, type Listening } from './drain.ts'
+import { Heir } from './heir.ts'
 import { MOVING_NEEDS_MS, Numbering } from './notices.ts'
 import { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Room } from './room.ts'
-import { Cluster } from './shards/cluster.ts'
+import { Cluster, termsOf } from './shards/cluster.ts'
 import { SingleShard } from './single-shard.ts'
 import { Stats } from './stats.ts'
 
@@ -23,14 +24,21 @@ const TICK_MS = 100
 const REPORT_MS = 300
 const WARN_AGAIN_MS = 60_000
 
+/** The sentinels have heard by then that a proxy has left for shards. */
+const FAREWELL_MS = 1000
+
 export class ProxyNode implements Host {
   readonly ports: ProxyPorts
   readonly stats: Stats = new Stats()
   readonly wakefulness: Wakefulness = new Wakefulness()
-  readonly backend: Backend
+  readonly heir: Heir
   readonly room: Room
   readonly budget: Budget
   readonly usesTls: boolean
+  /** The backend that the directives name. */
+  private readonly configured: Cluster | SingleShard
+  /** Its deployment has grown to shards, and all its sessions have left. */
+  private isOutgrown = false
   private draining: Drain | null = null
   private readonly store: ConfigStore
   private readonly runId: string
@@ -49,8 +57,25 @@ export class ProxyNode implements Host {
     this.usesTls = store.bool('tls-replication')
     this.numbering = new Numbering(ports.clock)
     this.runId = ports.random.hex(16)
-    this.backend = hasShards(store) ? new Cluster(store, this) : new SingleShard(store, this)
-    this.room = new Room(store, this.backend)
+    this.heir = new Heir(
+      this,
+      growth => new Cluster(store, this, growth),
+      (client, guest) => this.open.set(client, guest),
+    )
+    this.configured = hasShards(store)
+      ? new Cluster(store, this, termsOf(store))
+      : new SingleShard(store, this)
+    this.room = new Room(store, this)
+  }
+
+  /** That for new clients. */
+  get backend(): Backend {
+    return this.heir.isReady ? this.heir.cluster! : this.configured
+  }
+
+  private get backends(): Backend[] {
+    const { cluster } = this.heir
+    return [...(this.isOutgrown ? [] : [this.configured]), ...(cluster === null ? [] : [cluster])]
   }
 
   start(): void {
@@ -68,12 +93,13 @@ export class ProxyNode implements Host {
     return this.isDraining ? 'draining' : this.backend.unreadiness
   }
 
-  get deploymentId(): string {
-    return this.backend.deploymentId
+  deploymentIdOf(isCluster: boolean): string {
+    return ((isCluster ? this.heir.cluster : null) ?? this.configured).deploymentId
   }
 
-  report(): ProxyReport {
-    return this.isDraining ? 'gone' : this.unreadiness === null ? 'ok' : 'unready'
+  report(to: Backend): ProxyReport {
+    const isGone = this.isDraining || (this.isOutgrown && to === this.configured)
+    return isGone ? 'gone' : to.unreadiness === null ? 'ok' : 'unready'
   }
 
   details(): ProxyDetails {
@@ -159,21 +185,25 @@ export class ProxyNode implements Host {
   }
 
   private tick(): void {
-    const { backend, budget } = this
+    const { budget, configured } = this
     const isReview = ++this.ticks % 10 === 0
     this.room.tick()
     budget.intake.tick(budget.isTight)
     const [now, holdMs] = [this.now(), this.store.number('hold-timeout')]
     this.wakefulness.wakingMs(now)
-    backend.tick(now, holdMs, isReview)
-    for (const guest of backend.sessions) {
-      if (guest.state.redisson.hasTimedOut(guest.awaitsReply)) guest.giveUp(true)
-      else guest.notices.tick(now, holdMs, this.numbering)
+    for (const backend of this.backends) {
+      backend.tick(now, holdMs, isReview)
+      for (const guest of backend.sessions) {
+        if (guest.state.redisson.hasTimedOut(guest.awaitsReply)) guest.giveUp(true)
+        else guest.notices.tick(now, holdMs, this.numbering)
+      }
+      if (isReview) for (const session of budget.excess(backend.sessions)) session.evict()
     }
-    if (isReview) {
-      freeSpares()
-      for (const session of budget.excess(backend.sessions)) session.evict()
-    }
+    if (isReview) freeSpares()
+    if (this.isOutgrown || !this.heir.isReady || configured.sessions.size > 0) return
+    this.isOutgrown = true
+    configured.reportChange()
+    this.ports.timers.after(FAREWELL_MS, () => configured.close())
   }
 
   warn(text: string): void {

@@ -6,7 +6,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { assert } from '../../shared/bytes/assert.ts'
 import { ByteQueue } from '../../shared/bytes/byte-queue.ts'
 import { latin1 } from '../../shared/bytes/text.ts'
-import type { Args } from '../../shared/resp/args.ts'
+import { Args } from '../../shared/resp/args.ts'
 import { ANY_COMMAND, REPLICATES } from '../../shared/resp/proxy-protocol.ts'
 import { digestOf } from '../../shared/resp/proxy-resends.ts'
 import { encodeRequest } from '../../shared/resp/request.ts'
@@ -251,12 +251,7 @@ export class Requests {
   /** After `rewind`: returns those without a reply, and forgets them and an open transaction. */
   withdraw(): Args[] {
     assert(this.sent === this.answered && this.isWhole, 'only whole requests that have not run are withdrawn')
-    const parser = new RequestParser()
-    const bytes = this.between(this.answeredAt, this.keptAt + this.bytes.length)
-    const withdrawn: Args[] = []
-    parser.maxBulk = this.parser.maxBulk
-    parser.feed(bytes, bytes.length)
-    while (parser.next() === REQUEST) withdrawn.push(parser.args.clone())
+    const withdrawn = this.unanswered()
     this.bytes.drop(this.bytes.length)
     this.keptAt = this.answeredAt
     this.count = this.answered
@@ -265,6 +260,31 @@ export class Requests {
     this.multi = this.notableBytes = 0
     this.notables.clear()
     return withdrawn
+  }
+
+  /** The complete ones without a reply, as the client has sent them. */
+  unanswered(): Args[] {
+    const all = this.parsed(this.between(this.answeredAt, this.keptAt + this.bytes.length))
+    // See `mute`.
+    for (const { kind, name, number, words } of this.hasMuted ? this.notables.values() : [])
+      if (kind === 'setting' && name === 'CLIENT') all[number - this.answered - 1] = Args.ofList(words)
+    return all
+  }
+
+  /** The bytes after the last complete one. */
+  incomplete(): Uint8Array {
+    const end =
+      this.count === this.answered ? this.answeredAt : this.ends[this.count & (this.ends.length - 1)]!
+    return this.between(end, this.keptAt + this.bytes.length)
+  }
+
+  parsed(bytes: Uint8Array): Args[] {
+    const parser = new RequestParser()
+    const all: Args[] = []
+    parser.maxBulk = this.parser.maxBulk
+    parser.feed(bytes, bytes.length)
+    while (parser.next() === REQUEST) all.push(parser.args.clone())
+    return all
   }
 
   /** After `rewind`: the first one has been sent in other words. */

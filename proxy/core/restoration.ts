@@ -1,6 +1,8 @@
 /** The proxy's own requests, which bring a new connection to where the client believes that it is. */
+import { Args } from '../../shared/resp/args.ts'
 import type { Words } from '../../shared/resp/request.ts'
 import type { ClientState } from './client-state.ts'
+import type { Estate } from './estate.ts'
 import { readsFromNow, resumed } from './notable.ts'
 import type { Replies } from './replies.ts'
 import type { Requests } from './requests.ts'
@@ -41,6 +43,26 @@ export class Restoration {
     const isBlocked = next?.number === this.blocking
     this.blocking = 0
     return isBlocked ? resumed(next, this.clock.now() - this.blockingAt) : null
+  }
+
+  /** For a successor that restores the connection in its own way. No request may be in doubt. */
+  estate(): Estate {
+    const { replies, requests, state } = this
+    const { multi } = requests
+    const first = this.withdrawn()
+    const unanswered = requests.unanswered()
+    const own = [
+      ...state.cachingAfter(multi > 0 ? multi - 1 : requests.answered),
+      ...(multi > 0 ? [['MULTI']] : []),
+      ...(replies.isDoomed ? [['ECHO']] : []),
+    ]
+    return {
+      state,
+      answered: [...own.map(words => Args.ofList(words)), ...requests.parsed(requests.openTransaction())],
+      unanswered: first === null ? unanswered : unanswered.with(0, Args.ofList(first)),
+      incomplete: requests.incomplete(),
+      muted: replies.muting.count,
+    }
   }
 
   restore(upstream: Upstream, usesTls: boolean, wasLive: boolean): void {

@@ -16,29 +16,30 @@ export class Room {
   private mostServed = 0
   /** 0 for none. */
   private readonly maxclients: number
-  private readonly backend: Backend
+  private readonly proxy: { readonly backend: Backend }
 
-  constructor(store: ConfigStore, backend: Backend) {
+  constructor(store: ConfigStore, proxy: Room['proxy']) {
     this.maxclients = store.number('maxclients')
-    this.backend = backend
+    this.proxy = proxy
   }
 
   /** Before a server without trunks, each client takes two descriptors. */
   get capacity(): number {
-    const fitting = Math.floor(this.descriptors / (this.backend.lacksTrunks ? 2 : 1))
+    const fitting = Math.floor(this.descriptors / (this.proxy.backend.lacksTrunks ? 2 : 1))
     return Math.min(this.maxclients || fitting, fitting)
   }
 
   /** The most clients at this moment. */
   places(): number {
-    const { sessions, waiting } = this.backend
+    const { sessions, waiting } = this.proxy.backend
     this.mostServed = Math.max(this.mostServed, sessions.size - waiting.size)
     return Math.min(this.capacity, this.maxclients || this.mostServed + NEWCOMERS_MAX)
   }
 
   /** Those that came before the primary showed that it has no trunks would wait for descriptors in vain. */
   tick(): void {
-    const excess = this.backend.sessions.size - this.places()
-    if (excess > 0) for (const session of [...this.backend.waiting].slice(-excess)) session.refused(FULL)
+    const excess = this.proxy.backend.sessions.size - this.places()
+    if (excess > 0)
+      for (const session of [...this.proxy.backend.waiting].slice(-excess)) session.refused(FULL)
   }
 }

@@ -64,6 +64,8 @@ export abstract class SessionFront implements ConnectionEvents {
   /** Servers may have an entry for it that no PROXY END has removed. */
   protected mayHaveEntry = false
   protected wasRecorded = false
+  /** It has the client since the deployment has grown to shards. */
+  protected successor: ConnectionEvents | null = null
   private isFlushDue = false
 
   constructor(hub: Hub<SessionFront>, client: Peer, origin: ClientOrigin, relay: Relay | null = null) {
@@ -167,6 +169,7 @@ export abstract class SessionFront implements ConnectionEvents {
   // The flow of bytes ---------------------------------------------------------------------------------------
 
   data(chunk: Uint8Array, n: number): void {
+    if (this.successor !== null) return this.successor.data(chunk, n)
     if (this.ending !== null || this.gate?.takes(chunk, n)) return
     const { count } = this.requests
     this.patience.heard()
@@ -215,6 +218,7 @@ export abstract class SessionFront implements ConnectionEvents {
 
   /** The client has closed its side. As on a server, it gets the replies that need no waiting. */
   ended(): boolean {
+    if (this.successor !== null) return this.successor.ended!()
     if (this.hasGivenUp) this.giveUp()
     this.ending = 'client'
     if (this.phase === 'live' || this.isArriving) this.flush()
@@ -248,6 +252,7 @@ export abstract class SessionFront implements ConnectionEvents {
   }
 
   readonly closed = (): void => {
+    if (this.successor !== null) return this.successor.closed()
     if (this.hasGivenUp) return this.giveUp()
     this.flush()
     this.close('client')

@@ -2,7 +2,7 @@
 import type { Address } from '../config/directives.ts'
 import type { Budget } from './budget.ts'
 import { Departed } from './departed.ts'
-import type { Hub } from './hub.ts'
+import type { Hub, Inheritor } from './hub.ts'
 import type { Wakefulness } from './patience.ts'
 import type { ProxyPorts } from './ports.ts'
 import { Reach } from './reach.ts'
@@ -22,10 +22,12 @@ export interface Common {
   readonly stats: Stats
   readonly budget: Budget
   readonly usesTls: boolean
-  readonly deploymentId: string
+  readonly heir: Inheritor
   readonly isDraining: boolean
   readonly wakefulness: Wakefulness
   readonly inOneTurn: (deliver: () => void) => void
+  /** The `deployment-id` of the cluster, or of the deployment with sentinels. */
+  deploymentIdOf(isCluster: boolean): string
   /** Monotonic ms. */
   now(): number
   /** Calls `flush` when all that has arrived is handled. */
@@ -80,7 +82,11 @@ export class Shard implements Hub<Session> {
   }
 
   get deploymentId(): string {
-    return this.proxy.deploymentId
+    return this.proxy.deploymentIdOf(this.id !== undefined)
+  }
+
+  get heir(): Inheritor {
+    return this.proxy.heir
   }
 
   get isDraining(): boolean {

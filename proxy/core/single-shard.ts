@@ -29,7 +29,7 @@ export class SingleShard implements Backend {
     this.firstLogin = new FirstLogin(host.ports, () => this.reportChange())
     this.sites = new Sites(store, host.ports, {
       details: () => host.details(),
-      report: () => host.report(),
+      report: () => host.report(this),
       moved: () => {
         shard.moveTo(this.sites.primary!)
         this.firstLogin.tick(shard.primary, host.now())
@@ -77,6 +77,12 @@ export class SingleShard implements Backend {
     client.open(session)
     this.shard.begin(session)
     return session
+  }
+
+  /** Its last session has left for shards. */
+  close(): void {
+    this.sentinels.close()
+    this.shard.trunks.close()
   }
 
   reportChange(): void {

@@ -35,6 +35,8 @@ export interface Welcome {
   readonly confirms: boolean
   readonly replies: Uint8Array
   readonly clientId: number
+  /** The record of a growth to shards, or ''. */
+  readonly growth: string
 }
 
 /** None follows `lost`, `refused`, `killed` or `close`. */
@@ -142,7 +144,7 @@ export class Upstream {
     const { events, wish } = this
     this.parser = null
     if (Array.isArray(reply)) {
-      const [resumeToken, isBelieved, mayGoOn, confirms, replies, version, runId, clientId] = reply
+      const [resumeToken, isBelieved, mayGoOn, confirms, replies, version, runId, clientId, growth] = reply
       if (!(Number(version) >= PROXY_VERSION))
         return events.lost('It is older than Holdfast 0.7.0: upgrade it')
       this.runId = String(runId)
@@ -153,6 +155,7 @@ export class Upstream {
         mayGoOn: mayGoOn === 1,
         confirms: confirms === 1,
         clientId: Number(clientId),
+        growth: String(growth ?? ''),
         replies: latin1Bytes(String(replies)),
       })
     }

@@ -10,8 +10,33 @@ import { type Logins, readSentinelFile } from '../config/sentinel-file.ts'
 
 const FRESH_MS = 1000
 
-/** @throws if the file of `logins-from` cannot be read now; later, the last logins stay */
-export function watchLogins(store: ConfigStore): () => Logins {
+/**
+ * @param reload gives the directives as they are now. A growth to shards replaces the file of `logins-from`.
+ * @throws if that file cannot be read now; later, the last logins stay
+ */
+export function watchLogins(store: ConfigStore, reload: () => ConfigStore): () => Logins {
+  let read = readerOf(store)
+  let logins = read()
+  let readAt = performance.now()
+  const renew = (): void => {
+    try {
+      logins = read()
+    } catch {
+      read = readerOf(reload())
+      logins = read()
+    }
+  }
+  return () => {
+    if (performance.now() - readAt < FRESH_MS) return logins
+    readAt = performance.now()
+    try {
+      renew()
+    } catch {}
+    return logins
+  }
+}
+
+function readerOf(store: ConfigStore): () => Logins {
   const path = store.text('logins-from')
   const readFile = (file: string): Logins => {
     const lines = readConfig({ file, stdin: null, options: null }, configFiles)
@@ -26,20 +51,10 @@ export function watchLogins(store: ConfigStore): () => Logins {
   }
   // They are needed only to find the cluster at the start.
   const nodes = hasShards(store) && path !== '' ? configFiles.glob(path).flatMap(nodesIn) : []
-  const read = (): Logins => {
+  return () => {
     // The program of a pod changes the environment during a rotation.
     if (path === '') return givenLogins(store)
     return hasShards(store) ? { ...readFile(latestOf(path)), nodes } : readFile(path)
-  }
-  let logins = read()
-  let readAt = performance.now()
-  return () => {
-    if (performance.now() - readAt < FRESH_MS) return logins
-    readAt = performance.now()
-    try {
-      logins = read()
-    } catch {}
-    return logins
   }
 }
 

@@ -86,7 +86,7 @@ export class Engine<Parts extends object = object> {
     this.postponed = new Postponed(server, this.waiting, retry)
     this.backpressure = new Backpressure(server, this, retry)
     this.largeReplies = new LargeReplies(server, client => this.resume(client))
-    this.proxyLinks = new ProxyLinks(this.ctx, this.propagation, this.waiting)
+    this.proxyLinks = new ProxyLinks(this.ctx, this.propagation, this.waiting, gates.grown)
     this.nested = new Nested(this)
     this.gates = gates
     this.router = server.router

@@ -41,13 +41,15 @@ export class Upkeep {
     this.cycle = new ExpireCycle(server.keyspace, server.random)
     this.fieldCycle = new FieldExpireCycle(server.keyspace)
     this.ownCycle = new OwnExpiryCycle(server.keyspace, this.fieldCycle)
+    server.metadata.listen('restore', () => this.configure())
     this.configure()
   }
 
   /** Applies the eviction directives; called after each change of the configuration. */
   configure(): void {
-    const { clients, keyspace, settings, store } = this.server
-    keyspace.state.importing = store.bool('import-mode') ? () => importRole(clients.current) : null
+    const { clients, keyspace, metadata, settings, store } = this.server
+    const isImporting = store.bool('import-mode') || metadata.get('restore', 'source') !== undefined
+    keyspace.state.importing = isImporting ? () => importRole(clients.current) : null
     const { maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes } = settings
     applyPolicy(keyspace, maxmemoryPolicy, lfuLogFactor, lfuDecayTimeMinutes)
     // A lower limit or another policy may evict keys now.

@@ -16,7 +16,8 @@ export function demandsOfChange(server: Server, entry: CommandEntry, args: Args)
   if ((entry.flags & flagBit.noscript) === 0 || !isChange(entry, args)) return undefined
   const { clients, keyspace, pauses } = server
   // After CLIENT QUORUM OFF an operator can change what keeps a quorum from forming.
-  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || pauses.holdsSettings)
+  const isHeld = pauses.holdsSettings || server.metadata.get('growth', 'moved') !== undefined
+  const waits = !keyspace.state.isReplica && (clients.current?.quorumWrites !== false || isHeld)
   return (
     (entry.flags & ~(flagBit.loading | flagBit.allow_busy)) |
     (waits ? flagBit.may_replicate | LEAVES_KEYS : 0)

@@ -151,6 +151,8 @@ export interface ProxiedClient {
   readonly isStarted: boolean
   /** The part of the connection's figures that is between the proxy and the server. */
   readonly overhead: { commands: number; bytesIn: number; bytesOut: number }
+  /** Ends the connection if its deployment has grown to shards, and it has had all its messages. */
+  sendOn(): void
   /** See `bind`. */
   readonly isBound: boolean
   /** When the client sent the running request, wall-clock ms; 0 unless it has waited for this server. */

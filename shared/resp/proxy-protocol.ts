@@ -44,6 +44,8 @@ export interface Attachment {
   readonly freshMs?: number | undefined
   /** The proxy acknowledges all replies when the session goes quiet. Those of 0.7.0 do not. */
   readonly acksWhenQuiet?: boolean | undefined
+  /** The proxy can take the session to shards (proxy-growth.ts). Those of 0.7.0 cannot. */
+  readonly followsGrowth?: boolean | undefined
   /** These two can only take rights away. */
   readonly isRemote: boolean
   readonly lacksCertificate: boolean

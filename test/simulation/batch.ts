@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { JOB_MODES, simulate } from '../jobs/simulated/modes.ts'
 import { attemptsOf } from './attempts.ts'
 import type { Tally } from './checkers/excuses.ts'
+import { runGrowth } from './growth/growth-run.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 
 export interface Summary {
@@ -17,6 +18,7 @@ export interface Summary {
 }
 
 async function run(seed: number) {
+  if (workerData === 'growth') return { ...(await runGrowth(seed)), tally: {}, attempts: new Map() }
   if (JOB_MODES.has(workerData))
     return { ...(await simulate(JOB_MODES.get(workerData)!(seed))), tally: {}, attempts: new Map() }
   const plan = FAMILIES.get(workerData)!(seed)

@@ -13,14 +13,18 @@ import type { Summary } from './batch.ts'
 import { EXCUSES, STEPS, type Tally } from './checkers/excuses.ts'
 import { largeClusterPlanOf } from './cluster/plan.ts'
 import { EXTENTS } from './damage/plan.ts'
+import { replayGrowth } from './growth/growth-run.ts'
 import { FAMILIES, runPlan } from './scenarios/run-plan.ts'
 import { report, shrink } from './scenarios/shrink.ts'
+
+const MODES = [...FAMILIES.keys(), ...JOB_MODES.keys(), 'growth']
 
 const [, , seeds = '', mode = 'async'] = process.argv
 const nodes = Number(process.env.NODES ?? 0)
 
 async function replay(seed: number): Promise<boolean> {
   if (JOB_MODES.has(mode)) return replayJobs(JOB_MODES.get(mode)!(seed))
+  if (mode === 'growth') return replayGrowth(seed)
   const whole = nodes === 0 ? FAMILIES.get(mode)!(seed) : largeClusterPlanOf(seed, nodes)
   const outcome = await runPlan(whole)
   const { violation } = outcome
@@ -53,7 +57,7 @@ async function sweep(first: number, last: number): Promise<boolean> {
   await Promise.all(Array.from({ length: Number(process.env.JOBS) || availableParallelism() }, work))
   bar.stop()
   console.log(totals(all, failed))
-  if (JOB_MODES.has(mode)) return failed === 0
+  if (!FAMILIES.has(mode)) return failed === 0
   console.log(uses(all, 'excuse', EXCUSES))
   console.log(uses(all, "operator's step", STEPS))
   const haveApplied = printAttempts(all)
@@ -107,8 +111,8 @@ const [, first, last] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(seeds) ?? []
 if (first === undefined || Number(last) < Number(first)) {
   console.error('SEEDS must be a number, or a range such as 1-1000.')
   process.exitCode = 2
-} else if (!FAMILIES.has(mode) && !JOB_MODES.has(mode)) {
-  console.error(`MODE must be ${[...FAMILIES.keys(), ...JOB_MODES.keys()].join(' or ')}.`)
+} else if (!MODES.includes(mode)) {
+  console.error(`MODE must be ${MODES.join(' or ')}.`)
   process.exitCode = 2
 } else if (mistakeInSteps() !== null) {
   console.error(mistakeInSteps())

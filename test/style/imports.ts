@@ -75,6 +75,7 @@ const floors: Record<string, string[][]> = {
     ['jobs/backups'],
     ['jobs/restore'],
     ['jobs/import'],
+    ['jobs/growth'],
     ['jobs/verify'],
     ['jobs/drill'],
     ['jobs/prompt'],

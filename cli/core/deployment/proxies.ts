@@ -26,7 +26,7 @@ export async function withProxiesTried<T extends Observation>(seen: T, target: T
  * Whether it accepts a connection, and then neither answers nor closes it. A refusal proves nothing, even
  * beside a server that answers: a firewall or `bind` may keep the proxy for the applications.
  */
-async function hangs(address: Address, target: Target): Promise<boolean> {
+export async function hangs(address: Address, target: Target): Promise<boolean> {
   const timeoutMs = Math.min(CONNECT_MS, target.timeoutMs)
   const socket = await attempt(ports().connect(address, { ...target, timeoutMs }))
   // Its TLS may differ from that of the servers. With or without TLS, one that runs reacts to plain text.

@@ -79,15 +79,16 @@ export function keptServers({ nodes }: Layout): Node[] {
 }
 
 /** The names and files of the nodes of an earlier run; their ports are not those of that run. */
-export function keptLayout(dataDirectory: string): Layout {
-  return layout({ ...USUAL, shards: keptShards(dataDirectory) ?? 0 }, dataDirectory)
+export function keptLayout(dataDirectory: string, shards = keptShards(dataDirectory) ?? 0): Layout {
+  return layout({ ...USUAL, shards }, dataDirectory)
 }
 
 /** The first ports of an earlier run in this directory. */
 export function keptPorts(
   dataDirectory: string,
+  shards?: number,
 ): Record<'port' | 'sentinelPort' | 'busPort', number | undefined> {
-  const { nodes } = keptLayout(dataDirectory)
+  const { nodes } = keptLayout(dataDirectory, shards)
   // The first node may have lost its directory.
   const first = (kind: Node['kind'], directive = 'port'): number | undefined =>
     nodes
@@ -209,8 +210,14 @@ export function restoreConfigs(dataDirectory: string, warn: (text: string) => vo
 }
 
 /** Writes the configuration files that do not exist yet; existing ones contain the state of earlier runs. */
-export function writeFirstConfigs({ nodes, shards, dataDirectory }: Layout): void {
+export function writeFirstConfigs(plan: Layout): void {
+  const { shards, dataDirectory } = plan
   if (shards > 0 && shards !== keptShards(dataDirectory)) writeShards(dataDirectory, shards)
+  writeConfigs(plan)
+}
+
+/** The same, but the directory does not become that of these nodes. */
+export function writeConfigs({ nodes, shards }: Layout): void {
   for (const node of nodes) {
     const { directory, configPath, firstConfig } = node
     makeDirectory(directory)
@@ -265,7 +272,9 @@ export function nodePid({ pidPath, configPath, directory }: Program): number | u
 }
 
 /** The processes that are running; call this when there is no supervisor. */
-export function orphans({ nodes, dataDirectory }: Layout): Program[] {
+export function orphans({ dataDirectory }: Layout): Program[] {
+  // During a growth to shards both kinds run.
+  const nodes = [0, mostShards].flatMap(shards => keptLayout(dataDirectory, shards).nodes)
   return [...nodes, proxyIn(dataDirectory)].filter(node => nodePid(node) !== undefined)
 }
 

@@ -14,9 +14,17 @@ import type { Program } from './layout.ts'
 
 export const PRIVATE = 0o700
 
-/** The lines replace those about the same topics. Any of them may hold a secret. */
-export function writeLines({ configPath, directory }: Program, lines: readonly Line[]): void {
+/**
+ * The lines replace those about the same topics. Any of them may hold a secret.
+ * @param dropped topics whose lines go
+ */
+export function writeLines(
+  { configPath, directory }: Program,
+  lines: readonly Line[],
+  dropped: readonly string[] = [],
+): void {
   const file = new RewriteText(readEdited(configPath), topicOf)
+  for (const topic of dropped) file.settle(topic)
   for (const line of lines) file.put(topicOf(line), line.map(quoteIfNeeded).join(' '), true)
   chmodSync(directory, PRIVATE)
   replace(configPath, file.text())

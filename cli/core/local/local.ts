@@ -31,9 +31,8 @@ export class LocalAppliance {
   readonly tls: ConnectionOptions | null
   private readonly plan: Layout
 
-  private constructor(data: string, directory: string) {
-    const shards = keptShards(directory) ?? 0
-    const { port, sentinelPort = shards > 0 ? 0 : undefined } = keptPorts(directory)
+  private constructor(data: string, directory: string, shards = keptShards(directory) ?? 0) {
+    const { port, sentinelPort = shards > 0 ? 0 : undefined } = keptPorts(directory, shards)
     if (port === undefined || sentinelPort === undefined) {
       throw new Mistake(`The ports of the appliance in ${data} cannot be read there; name a target.`)
     }
@@ -43,10 +42,13 @@ export class LocalAppliance {
     this.tls = clientTls(this.plan)
   }
 
-  /** Undefined if `holdfast up` has not run there: a directory of that name may be anybody's. */
-  static in(data: string): LocalAppliance | undefined {
+  /**
+   * Undefined if `holdfast up` has not run there: a directory of that name may be anybody's.
+   * @param shards during a growth to shards, which of its two deployments is meant
+   */
+  static in(data: string, shards?: number): LocalAppliance | undefined {
     const directory = resolveDirectory(data, 'holdfast')
-    return holdsAppliance(directory) ? new LocalAppliance(data, directory) : undefined
+    return holdsAppliance(directory) ? new LocalAppliance(data, directory, shards) : undefined
   }
 
   /** Where a tool begins: the sentinels, or the nodes of a cluster. */
@@ -171,7 +173,7 @@ export function proxyUrl(plan: Layout): string | undefined {
 }
 
 /** Without the password: that of the proxy, else of the sentinels or of a cluster's first node. */
-export function applicationUrl(plan: Layout): string {
+function applicationUrl(plan: Layout): string {
   const scheme = authorityOf(plan) === undefined ? 'redis' : 'rediss'
   const sentinel = plan.nodes.find(({ kind }) => kind === 'sentinel')
   const direct = sentinel

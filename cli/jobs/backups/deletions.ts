@@ -61,7 +61,7 @@ export class Deletions implements EntryTaker {
     const deletions = new Deletions()
     try {
       for await (const turn of turns)
-        if (turn === null) deletions.lack ??= "a part of the sites' histories cannot be read from here"
+        if (turn === null) deletions.lack ??= 'a part of the history cannot be read from here'
         else if (!(await deletions.read(turn, quiet)))
           deletions.lack ??= `the history${turn.history.ofShard} has a gap`
     } catch (error) {

@@ -17,6 +17,7 @@ import { LATEST, readTime } from '../../core/flags/times.ts'
 import { shellWord } from '../../core/output/hints.ts'
 import { warn } from '../../core/output/output.ts'
 import { primariesWith } from '../cluster/primaries.ts'
+import { askFormer, type FormerBackups, lacksFlush } from './before-shards.ts'
 import { catchUp } from './catch-up.ts'
 import { locateEntry } from './entry.ts'
 import { flagWords, type MomentFlags, type StoreFlags } from './flags.ts'
@@ -66,6 +67,9 @@ export interface Archiving extends Pick<Source, 'lag'> {
 
 interface Told extends Partial<StoreOptions>, Pick<Source, 'lag' | 'completeMs' | 'term'> {
   readonly isOfOtherSite?: boolean
+  /** Those from before a growth to shards, and whether they are meant. */
+  readonly former?: FormerBackups | undefined
+  readonly isFormer?: boolean
   readonly location: string
   readonly problem?: string | undefined
   readonly hasSwitched?: boolean
@@ -101,8 +105,13 @@ export async function withSource<T>(
     location === LOCAL
       ? new ServerDisks(active!.servers ?? [])
       : openForTool(storeOptions(flags, { ...told, location }, isOurs), flags.quiet)
+  told = await beforeShards(told, flags, recipient, open)
   const { location } = told
-  if (location === LOCAL ? told.isOfOtherSite : !/^\w+:\//.test(location) && !existsSync(location))
+  if (
+    location === LOCAL
+      ? told.isOfOtherSite || told.isFormer
+      : !/^\w+:\//.test(location) && !existsSync(location)
+  )
     throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)
   try {
     using store = open(location)
@@ -137,9 +146,11 @@ export async function withSource<T>(
     }
     if (isOfOtherSite && !flags.quiet)
       warn(`The other site was active then; reading its backups in ${location}.`)
+    if (told.isFormer && !flags.quiet)
+      warn('That was before the move to shards; reading the backups of then.')
     const rest = owners.histories.filter(({ head }) => head !== chosen.head)
     const others = await Promise.all(rest.map(each => owners.describe(each)))
-    const turns = hasSwitched && active ? turnsOf(active, open) : undefined
+    const turns = told.isFormer ? untilShards : hasSwitched && active ? turnsOf(active, open) : undefined
     const known = { lag, problem, hasSwitched, completeMs, term, turnsSince: turns }
     return await work({ location, histories, id: chosen.id, others, isOwn, ...known })
   } catch (error) {
@@ -183,8 +194,43 @@ function inTerm(told: Told, flags: StoreFlags & MomentFlags, recipient?: Archivi
   return { ...told, ...place, term, isOfOtherSite: true, lag: null, completeMs: undefined, heads: [] }
 }
 
+/** Turns to the backups from before a growth to shards if they have the moment, or the flush. */
+async function beforeShards(
+  told: Told,
+  flags: StoreFlags & MomentFlags,
+  recipient: Archiving | undefined,
+  open: (location: string) => StoreReader & Disposable,
+): Promise<Told> {
+  const { folder, former, lag } = told
+  if (former === undefined || (flags.history ?? flags.timeline) !== undefined) return told
+  const untilMs = recipient?.pin?.untilMs ?? readTime(flags.at ?? 'latest')
+  if (untilMs >= former.untilMs) {
+    if (!flags.beforeFlush || lag !== null) return told
+    try {
+      using store = open(told.location)
+      const own = await ShardHistory.allIn(store, (await Owners.of(store)).withFolder(folder!)?.folders ?? [])
+      if (own.length === 0 || !(await lacksFlush(own, former, untilMs))) return told
+    } catch (error) {
+      if (error instanceof StoreError) return told
+      throw error
+    }
+  }
+  const place = { location: decodeURI(former.location), folder: former.folder }
+  return { ...told, ...place, isFormer: true, lag: null, completeMs: undefined, heads: [] }
+}
+
+/** What the shards have deleted is not read. */
+async function* untilShards(history: ShardHistory, sinceMs: number): AsyncGenerator<Turn | null> {
+  yield* [{ history, sinceMs, untilMs: LATEST }, null]
+}
+
 /** Why there are no backups, if the deployment has told. */
-function lackIn({ folder, isOfOtherSite, lag, location }: Told): string | null {
+function lackIn({ folder, isFormer, isOfOtherSite, lag, location }: Told): string | null {
+  if (isFormer && location === LOCAL)
+    return (
+      'That was before the move to shards, and the former servers have that history on their disks. Aim ' +
+      '"holdfast backups export" at them, and restore the file here.'
+    )
   if (!isOfOtherSite) return lag
   if (location === LOCAL)
     return (
@@ -210,7 +256,10 @@ async function choose(
     return only
   }
   const own = owners.withFolder(told.folder)
-  const filled = own?.hasHadKeys || told.isOfOtherSite ? [] : owners.histories.filter(each => each.hasHadKeys)
+  const filled =
+    own?.hasHadKeys || told.isOfOtherSite || told.isFormer
+      ? []
+      : owners.histories.filter(each => each.hasHadKeys)
   if (filled.length > 0)
     warn(`This deployment has archived no keys. With --history, there is ${await owners.choices(filled)}.`)
   return own
@@ -248,6 +297,7 @@ async function askOrLook(target: Target): Promise<Told> {
   )
   return {
     ...(all.find(({ lag }) => lag !== null) ?? all[0]!),
+    former: all.find(({ former }) => former !== undefined)?.former,
     problem: all.find(({ problem }) => problem !== undefined)?.problem,
     completeMs: Math.min(...all.map(({ completeMs = LATEST }) => completeMs)),
     heads: all.flatMap(({ heads = [] }) => heads),
@@ -255,7 +305,7 @@ async function askOrLook(target: Target): Promise<Told> {
   }
 }
 
-function folderIn(directory: string): string | undefined {
+export function folderIn(directory: string): string | undefined {
   return parseState(readChecked(resolve(directory, STATE_FILE))?.text ?? '')?.folder
 }
 
@@ -280,6 +330,7 @@ async function ask(session: Session, target: Target): Promise<Told> {
     hasSwitched: (info.site?.epoch ?? 0) > 1,
     completeMs: (lag !== null && restorableMs) || undefined,
     site: await askTerms(session, info),
+    former: await askFormer(session),
     folder: info.backup?.folder ?? UNSHARDED,
     servers: [...info.replicas.filter(({ isOnline }) => isOnline), session.address].map(address => ({
       address,

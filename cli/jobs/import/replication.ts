@@ -1,5 +1,4 @@
 /** Copies the keys of a snapshot that the source sends as to a replica. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { ByteSlice } from '../../../server/rdb/read/rdb-cursor.ts'
 import { latin1 } from '../../../shared/bytes/text.ts'
 import type { Session } from '../../core/connect/session.ts'
@@ -8,6 +7,7 @@ import { Mistake } from '../../core/errors/mistake.ts'
 import { temporaryFile } from '../../core/files/input-file.ts'
 import { damageText, type OpenFile, readRdb, type Visited } from '../../core/files/rdb-file.ts'
 import { announce, receiveSnapshot } from '../../core/files/snapshot.ts'
+import { sleep } from '../../core/io/ports.ts'
 import { warn } from '../../core/output/output.ts'
 import { withProgress } from '../../core/output/progress.ts'
 import { isPaged } from '../restore/destination.ts'
@@ -42,7 +42,7 @@ export class ShutdownWatch {
 
   private async watch(link: Session, asker: Session): Promise<void> {
     while (link.isOpen) {
-      await sleep(this.isReceiving ? WATCH_MS.snapshot : WATCH_MS.log, null, { ref: false })
+      await sleep(this.isReceiving ? WATCH_MS.snapshot : WATCH_MS.log)
       if (!this.isReceiving && !this.isSuspected) continue
       this.isSuspected = false
       if ((await asker.infoIfAllowed('server')).isShuttingDown) return

@@ -55,6 +55,8 @@ export class Destination {
   dbs: Scope['dbs'] = null
   /** Whether its cluster keeps each database other than 0 in one slot. Valkey spreads them all. */
   keepsDatabasesWhole = false
+  /** Whether it takes keys whose time has passed, because a later write may renew them. */
+  keepsExpired = false
   /** Null outside a cluster. */
   private readonly slots: Slots
   /** Whether it reads wide edges (docs/internals/rdb.md). */
@@ -200,7 +202,7 @@ export class Destination {
 
   /** By the server's clock, when the restore began. */
   hasPassed(expireAtMs: number): boolean {
-    return expireAtMs >= 0 && expireAtMs < this.before.timeMs
+    return !this.keepsExpired && expireAtMs >= 0 && expireAtMs < this.before.timeMs
   }
 
   /** What it holds, in words; null for nothing. */

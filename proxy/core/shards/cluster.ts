@@ -5,10 +5,12 @@
 import type { ConfigStore } from '../../../shared/config/store.ts'
 import type { Incoming } from '../../../shared/ports/network.ts'
 import type { ShardProxy } from '../../../shared/replication/briefing.ts'
+import type { Growth } from '../../../shared/resp/proxy-growth.ts'
 import type { ClusterView } from '../../../shared/resp/proxy-shards.ts'
 import { type Address, addressesOf } from '../../config/directives.ts'
 import type { Backend, Host } from '../backend.ts'
 import type { Departed } from '../departed.ts'
+import type { Estate } from '../estate.ts'
 import type { ClientOrigin } from '../hub.ts'
 import { Membership } from '../membership.ts'
 import { Census } from './census.ts'
@@ -24,6 +26,18 @@ const NOT_FORMED = 'the nodes have no slots; "holdfast cluster create" forms a c
 const FULL_COVERAGE =
   "The nodes have 'cluster-require-full-coverage yes', so one shard that is down stops the clients of all"
 
+/** These come from the directives, or from the deployment that has grown to the cluster. */
+type Terms = Pick<Growth, 'deployment' | 'nodes' | 'order' | 'spansShards'>
+
+export function termsOf(store: ConfigStore): Terms {
+  return {
+    deployment: store.text('deployment-id'),
+    nodes: addressesOf(store, 'shards'),
+    order: store.text('pipeline-order') as Terms['order'],
+    spansShards: store.bool('cross-shard-writes'),
+  }
+}
+
 export class Cluster implements Backend, Shards {
   readonly host: Host
   readonly map: SlotMap
@@ -37,7 +51,7 @@ export class Cluster implements Backend, Shards {
   readonly order: Shards['order']
   view: ClusterView | null = null
   connected = 0
-  private readonly seeds: readonly Address[]
+  seeds: readonly Address[]
   private readonly membership: Membership
   private readonly poller: NodePoller
   private lastId: number
@@ -48,15 +62,15 @@ export class Cluster implements Backend, Shards {
   /** Whether the proxy has at some time been logged in to the primaries of all shards that were up. */
   private hasReached = false
 
-  constructor(store: ConfigStore, host: Host) {
-    const membership = new Membership(store, store.text('deployment-id'))
+  constructor(store: ConfigStore, host: Host, terms: Terms) {
+    const membership = new Membership(store, terms.deployment)
     this.host = host
     this.map = new SlotMap(host)
     this.census = new Census(host.ports.timers, () => host.now())
     this.gatherLimiter = new GatherLimiter(host.budget)
-    this.seeds = addressesOf(store, 'shards')
-    this.spansShards = store.bool('cross-shard-writes')
-    this.order = store.text('pipeline-order') as Shards['order']
+    this.seeds = terms.nodes
+    this.spansShards = terms.spansShards
+    this.order = terms.order
     this.membership = membership
     this.lastId = Number.parseInt(host.ports.random.hex(11), 16)
     this.poller = new NodePoller(host.ports, {
@@ -68,7 +82,7 @@ export class Cluster implements Backend, Shards {
           ...host.details(),
           ...membership.ownAddress(laddr),
           url: membership.url(laddr),
-          state: host.report(),
+          state: host.report(this),
           isDrained: this.isDrained,
           requests: host.stats.requests,
           orderWaits: host.stats.orderWaits,
@@ -119,12 +133,29 @@ export class Cluster implements Backend, Shards {
   }
 
   accept(client: Incoming, origin: ClientOrigin): Dispatcher {
-    const dispatcher = new Dispatcher(this, client, origin, ++this.lastId, () => {
-      this.sessions.delete(dispatcher)
-    })
-    this.sessions.add(dispatcher)
+    const dispatcher = this.add(client, origin, ++this.lastId)
     client.open(dispatcher)
     return dispatcher
+  }
+
+  /** See `Heir`. */
+  inherit(client: Incoming, origin: ClientOrigin, estate: Estate, marks: Map<string, string>): Dispatcher {
+    const dispatcher = this.add(client, origin, estate.state.holdings.clientId || ++this.lastId)
+    dispatcher.inherit(estate, marks)
+    return dispatcher
+  }
+
+  private add(client: Incoming, origin: ClientOrigin, id: number): Dispatcher {
+    const dispatcher = new Dispatcher(this, client, origin, id, () => void this.sessions.delete(dispatcher))
+    this.sessions.add(dispatcher)
+    return dispatcher
+  }
+
+  /** It has never had a client. */
+  close(): void {
+    this.poller.follow([])
+    this.seeds = []
+    for (const { trunks } of this.map.shards.values()) trunks.close()
   }
 
   reportChange(): void {

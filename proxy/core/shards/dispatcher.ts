@@ -2,11 +2,13 @@
  * One client's connection to a proxy in front of a cluster. It feeds requests to the `Router`, writes the
  * replies, enforces the limits on memory and time, and closes the client when one of its legs fails.
  */
+import { withView } from '../../../shared/bytes/view.ts'
 import type { ConnectionEvents, Incoming } from '../../../shared/ports/network.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { invalidatedKeys, messageOf } from '../../../shared/tracking/messages.ts'
 import type { Guest } from '../backend.ts'
 import { ClientState } from '../client-state.ts'
+import type { Estate } from '../estate.ts'
 import { type ClientOrigin, type Ending, endClient, type GuestGate } from '../hub.ts'
 import { Notices } from '../notices.ts'
 import { Patience } from '../patience.ts'
@@ -76,6 +78,24 @@ export class Dispatcher implements ConnectionEvents, ClientContext, Guest, LegEv
     this.patience = new Patience(shards.host)
     this.flow = new Backpressure(this, client, shards.host.budget)
     this.notices = new Notices(this, client)
+  }
+
+  /** Goes on where a session with the former deployment has ended. The shards must be known. */
+  inherit(estate: Estate, marks: ReadonlyMap<string, string>): void {
+    const { input, router, shards, state } = this
+    const { state: former, answered, incomplete } = estate
+    state.inherit(former, true)
+    state.loggedInAt = former.loggedInAt
+    state.notices = former.notices
+    for (const source of this.isLoggedIn ? former.scripts : []) shards.scripts.note(Args.ofList([source]), 0)
+    router.subscriptions.inherit(former, marks)
+    router.transaction.hasLostWatch = former.isWatching
+    for (const shard of state.isTracking ? shards.map.owners : []) this.legs.at(shard)
+    this.output.muted = estate.muted + answered.length
+    input.putBack([...answered, ...estate.unanswered])
+    input.feed(withView(incomplete), incomplete.length)
+    input.retain()
+    this.flushSoon()
   }
 
   get isLoggedIn(): boolean {

@@ -14,7 +14,7 @@
 import { SLOT_COUNT } from '../../../shared/bytes/key-slot.ts'
 import { routedCursor, slotOfArgument } from '../../../shared/command/argument-slot.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
-import type { Args } from '../../../shared/resp/args.ts'
+import { Args } from '../../../shared/resp/args.ts'
 import { whileSubscribed } from '../../../shared/resp/errors.ts'
 import { asksForNotices, setNotices } from '../notices.ts'
 import { Call, THIS_SHARD } from './call.ts'
@@ -106,8 +106,9 @@ export class Router {
    * input.
    */
   take(args: Args): boolean {
-    const { input, shards } = this.ctx
+    const { input, shards, state } = this.ctx
     const entry = shards.routes.find(args)
+    if (entry?.name === 'scan' && state.db === 0 && isPlainCursor(routedCursor(args))) return this.scanAnew()
     const slot = this.slotOf(entry, args)
     const isPlain = slot === TASK && this.repliesPlainly && this.subscriptions.isPlainChange(entry, args)
     if (isPlain) return this.takeSubscription(args)
@@ -123,6 +124,13 @@ export class Router {
     if (leg === null) return false
     this.send(leg, entry, args, call)
     input.drop()
+    return true
+  }
+
+  /** A cursor from before a growth would be read as one of a later slot, and miss the earlier slots. */
+  private scanAnew(): boolean {
+    const { input } = this.ctx
+    input.putBack([Args.ofList(wordsOf(input.take()).with(1, '0'))])
     return true
   }
 
@@ -379,4 +387,9 @@ function aboutOneNode({ name }: CommandEntry): string {
   return name.startsWith('cluster')
     ? `ERR This instance has cluster support disabled: ${advice}`
     : `ERR ${advice}`
+}
+
+/** In database 0, one of ours is just a slot, or has a position of at least 2 ** 28 above it (given-cursors.ts). */
+function isPlainCursor(cursor: number): boolean {
+  return cursor >= SLOT_COUNT && cursor < 2 ** 28 * SLOT_COUNT
 }

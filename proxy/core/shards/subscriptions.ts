@@ -11,6 +11,7 @@ import { mayBeNotified } from '../../../shared/pubsub/notified.ts'
 import { Args } from '../../../shared/resp/args.ts'
 import { subscriptionKey } from '../../../shared/resp/proxy-shards.ts'
 import { INVALIDATIONS } from '../../../shared/tracking/messages.ts'
+import type { ClientState } from '../client-state.ts'
 import { type Call, isErrorReply, THIS_SHARD } from './call.ts'
 import type { Leg } from './leg.ts'
 import { bulkOf } from './merge.ts'
@@ -96,6 +97,28 @@ export class Subscriptions {
     const { counted, ctx, shardChannels } = this
     const total = counted.channels.size + counted.patterns.size + shardChannels.size
     ctx.shards.census.subscribers[total > 0 ? 'add' : 'delete'](this)
+  }
+
+  /** Takes over those of a session with another deployment. The shards replay what follows their marks. */
+  inherit(former: ClientState, marks: ReadonlyMap<string, string>): void {
+    const { legs, shards } = this.ctx
+    const join = (leg: Leg, verb: string, names: readonly string[]): Leg => {
+      leg.session.inherit(verb, names, marks.get(leg.shard.id) ?? '')
+      return leg
+    }
+    for (const verb of ['SUBSCRIBE', 'PSUBSCRIBE'] as const) {
+      const [names, isPattern] = [former.subscribedBy(verb), verb === 'PSUBSCRIBE']
+      if (names.length === 0) continue
+      const home = (this.home = join(this.homeLeg, verb, names))
+      this.count(home, isPattern, names)
+      const mirrored = names.filter(each => mayBeNotified(each, isPattern))
+      for (const each of mirrored) this.notified.add(subscriptionKey(each, isPattern))
+      for (const shard of mirrored.length > 0 ? shards.map.owners : [])
+        if (shard !== home.shard) this.mirrors.add(join(legs.mirror(shard), verb, mirrored))
+    }
+    for (const name of former.subscribedBy('SSUBSCRIBE'))
+      this.shardChannels.set(name, join(legs.sideAt(legs.ownerOf(slotOfName(name))), 'SSUBSCRIBE', [name]))
+    this.countSubscriber()
   }
 
   clear(): void {

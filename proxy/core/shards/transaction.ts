@@ -71,6 +71,8 @@ export class Transaction {
    * flight, we would tell the client that a transaction was aborted although it has run.
    */
   private hasWatchMoved = false
+  /** Its client has watched keys at another deployment, so EXEC must abort. */
+  hasLostWatch = false
   private readonly ctx: ClientContext
 
   constructor(ctx: ClientContext) {
@@ -78,11 +80,11 @@ export class Transaction {
   }
 
   get isWatching(): boolean {
-    return this.watch !== null
+    return this.watch !== null || this.hasLostWatch
   }
 
   clear(): void {
-    this.isOpen = this.isSpanning = this.publishes = false
+    this.isOpen = this.isSpanning = this.publishes = this.hasLostWatch = false
     this.reports.clear()
     this.doom = this.place = this.leg = this.watch = null
     this.queued = []
@@ -132,6 +134,7 @@ export class Transaction {
     if (name === 'unwatch' ? !isErrorReply(reply) : name === 'exec' && conditionKeys(args) === null) {
       this.unwatch(null)
       this.watch = null
+      this.hasLostWatch = false
     }
     this.ctx.output.reply(reply)
   }
@@ -204,9 +207,10 @@ export class Transaction {
 
   /** MULTI was refused, so no transaction is open, but a WATCH stays in force. */
   private forget(): void {
-    const { watch } = this
+    const { hasLostWatch, watch } = this
     this.clear()
     this.watch = watch
+    this.hasLostWatch = hasLostWatch
   }
 
   /**
@@ -215,7 +219,7 @@ export class Transaction {
    */
   private get ownResult(): string | null {
     if (this.doom !== null) return this.doom
-    if (this.watch !== null && this.watch.leg !== this.leg)
+    if (this.hasLostWatch || (this.watch !== null && this.watch.leg !== this.leg))
       return this.ctx.state.isResp3 ? '_\r\n' : '*-1\r\n'
     return this.isSpanning ? '' : null
   }

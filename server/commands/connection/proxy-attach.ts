@@ -30,6 +30,7 @@ import { followRecipe } from '../../log/recipe.ts'
 import { PART, visitParts } from '../../log/reply-parts.ts'
 import { ID_BYTES, type SessionTable } from '../../log/session-table.ts'
 import type { NodeContext } from '../../subsystems.ts'
+import { answerGrowth, recordOf } from './proxy-growth.ts'
 import { answerAboutShards, SHARD_VERBS } from './proxy-shards.ts'
 
 const ATTACHMENT_MAX = 16_384
@@ -68,6 +69,7 @@ export function runProxy(ctx: NodeContext, args: Args): void {
     const isAnonymous = client.has(clientState.unauthenticated)
     return reply.error(isAnonymous ? errors.noAuth : `NOPERM User ${client.user} may not run PROXY`)
   }
+  if (verb === 'GROWTH' && client.link === null) return grow(ctx, args)
   if (args.argc === 3 && args.is(1, 'FORGET')) return forget(ctx, args.text(2, ATTACHMENT_MAX))
   const wish = args.argc === 3 && args.is(1, 'ATTACH') ? readAttachment(args.text(2, ATTACHMENT_MAX)) : null
   if (wish === null) return reply.error(errors.syntax)
@@ -83,6 +85,22 @@ function equip(links: ProxyLinks): void {
   links.abandoned = new AbandonedRequests(links.server)
   links.doubts = new Doubts(links.server, links.open)
   links.popHolds = new PopHolds(links.server)
+}
+
+/** The record tells the proxies where to send passwords, so PROXY alone is not right enough. */
+function grow(ctx: NodeContext, args: Args): void {
+  const { client, node, reply, server } = ctx
+  if (client.has(clientState.unauthenticated)) return reply.error(errors.noAuth)
+  if (!mayRun(ctx, 'proxy') || !mayRun(ctx, 'replicaof'))
+    return reply.error(`NOPERM User ${client.user} may not run PROXY and REPLICAOF`)
+  const error = unreadiness(ctx, true) ?? (server.authority.may('mark') ? null : 'TRYAGAIN It hands over')
+  const answer =
+    error === null ? answerGrowth(ctx, node.replication.wiring.engine.proxyLinks, args) : { error }
+  if (typeof answer !== 'string') return reply.error(answer.error)
+  client.quorumWrites = true
+  awaitCommit(ctx)
+  node.replication.wake()
+  reply.bulkText(answer)
 }
 
 function idOf(secret: string): string {
@@ -190,6 +208,8 @@ function refusal(ctx: NodeContext, wish: Attachment): string | null {
   const { store } = server
   if (client.commandsRun > 0) return 'ERR PROXY ATTACH must be the first request of a connection'
   if (wish.version < PROXY_VERSION) return 'DENIED This proxy is older than Holdfast 0.7.0: upgrade it'
+  if (wish.followsGrowth !== true && node.replication.wiring.gates.grown.isDecided)
+    return 'DENIED This deployment has moved to shards, and this proxy is too old to follow: upgrade it'
   if (server.inCluster && wish.shard === undefined)
     return "DENIED This server is a node of a cluster: start the proxy with 'shards' in place of 'sentinels'"
   if (wish.shard !== node.cluster?.state.myself.shardId) return 'TRYAGAIN It belongs to another shard'
@@ -262,7 +282,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   // The next primary would not know a resume token that is older than its table.
   const isTableNew = confirms && commit.offset <= server.sessionTable.completeFrom
   if (setId !== '' && (hasDoubts(wish) || isTableNew)) awaitCommit(ctx)
-  reply.array(8)
+  reply.array(9)
   reply.bulkText(setId && `${setId}:${server.replicationLog.end}`)
   reply.integer(Number(link.isBelieved))
   reply.integer(Number(mayGoOn))
@@ -271,6 +291,7 @@ function attach(ctx: NodeContext, wish: Attachment): string | null {
   reply.integer(PROXY_VERSION)
   reply.bulkText(server.runId)
   reply.integer(client.id)
+  reply.bulkText(link.isBelieved ? recordOf(server) : '')
   return null
 }
 

@@ -4,6 +4,7 @@
  *   REPLCONF RESTORE-BEGIN "id source-time plan"   the time that undoes it; 0 without backups
  *   REPLCONF RESTORE-END "id source-time"
  *   REPLCONF RESTORE-LOCK ""                       only connections of this name may write until the end
+ *   REPLCONF RESTORE-LOCK SOURCE                   the same, and no key expires or is evicted by itself
  *   REPLCONF RESTORE-PENDING ""                    "time id source-time plan" of an unfinished one, or ""
  *   REPLCONF RESTORE-WATCH ""                      1 or 0; see `watch` in server/backup/misses.ts
  *   REPLCONF RESTORE-WATCH COUNT                   how many of this client's keys the watch has deleted
@@ -12,8 +13,10 @@
  * Only the tool reads a plan. It is metadata, so it lasts as long as the keys that have arrived.
  */
 
+import { clientState } from '../../../shared/client/client.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
+import { unlock } from '../../engine/admission/sole-writer.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
 const TEXT_MAX = 1024
@@ -25,7 +28,7 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
     ctx.reply.bulkText(`[${ctx.server.metadata.entries('backup-term').map(([, term]) => term)}]`)
     return true
   }
-  if (args.is(1, 'RESTORE-LOCK')) return lock(ctx)
+  if (args.is(1, 'RESTORE-LOCK')) return lock(ctx, args.is(2, 'SOURCE'))
   const isEnd = args.is(1, 'RESTORE-END')
   const isQuestion = args.is(1, 'RESTORE-PENDING')
   const isWatch = args.is(1, 'RESTORE-WATCH')
@@ -41,15 +44,20 @@ export function answerRestore(ctx: NodeContext, args: Args): boolean {
 }
 
 /** See engine/admission/sole-writer.ts. */
-function lock(ctx: NodeContext): true {
+function lock(ctx: NodeContext, isSource: boolean): true {
   const { client, reply, server } = ctx
-  const mayLock = client.name !== '' && server.host.users.get(client.user)?.mayRun('restore')
+  const mayLock =
+    client.name !== '' && server.host.users.get(client.user)?.mayRun(isSource ? 'replicaof' : 'restore')
   const error = mayLock
     ? refusal(ctx)
     : 'NOPERM Only a named connection that may run RESTORE locks out others'
   if (error !== null) reply.error(error)
   else {
     server.metadata.set('restore', 'writer', client.name)
+    if (isSource) {
+      server.metadata.set('restore', 'source', '')
+      client.set(clientState.importSource)
+    } else server.metadata.delete('restore', 'source')
     reply.ok()
   }
   return true
@@ -67,8 +75,7 @@ function announce(ctx: NodeContext, text: string, isEnd: boolean): void {
   if (!isEnd) metadata.set('restore', 'pending', `${undoMs} ${text}`)
   else if (pendingId === id) metadata.delete('restore', 'pending')
   // Another restore takes over from an import.
-  if (isEnd ? pendingId === id : metadata.get('restore', 'writer') !== ctx.client.name)
-    metadata.delete('restore', 'writer')
+  if (isEnd ? pendingId === id : metadata.get('restore', 'writer') !== ctx.client.name) unlock(ctx.server)
   if (!isEnd) ctx.server.restorer = ctx.client
   ctx.server.journal?.restores({ sourceMs: Number(source), isEnd }, undoMs)
   ctx.reply.integer(undoMs)

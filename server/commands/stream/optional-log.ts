@@ -21,8 +21,9 @@ export function logSettings(ctx: ServerContext, args: Args, { idmpDuration, idmp
   logOptional(ctx, ['XCFGSET', args.view(1), ...settings])
 }
 
-/** Whether the command comes from our primary or an append only file, which state results. */
+/** Whether the command comes from a log, which states results: a primary's, a file's or a growth's. */
 export function isFromLog({ server }: ServerContext): boolean {
   const { state } = server.keyspace
-  return state.applying || state.loading
+  if (state.applying || state.loading) return true
+  return state.importing?.() === 'source' && server.metadata.get('restore', 'source') !== undefined
 }

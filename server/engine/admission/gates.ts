@@ -14,6 +14,7 @@ import { endTransaction } from '../transaction.ts'
 import type { AdmissionState } from './admission-state.ts'
 import { Checks } from './checks.ts'
 import { demandsOf, type OwnDemands } from './demands.ts'
+import { Grown } from './grown.ts'
 import { HEAP_FULL } from './heap-room.ts'
 import { ScriptChecks } from './script-checks.ts'
 import { SoleWriter } from './sole-writer.ts'
@@ -51,6 +52,7 @@ export class Gates {
   private nearLimit: boolean
   readonly checks: Checks
   readonly scripts: ScriptChecks
+  readonly grown: Grown
   /** The demands of one request; scripting replaces this function, because scripts declare their own. */
   ownDemands: OwnDemands
   readonly admission: AdmissionState
@@ -66,6 +68,7 @@ export class Gates {
     this.nearLimit = false
     this.checks = new Checks(server, admission, new SoleWriter(server, () => this.refresh()))
     this.scripts = new ScriptChecks(server, admission, this.checks)
+    this.grown = new Grown(server, () => this.refresh())
     this.ownDemands = entry => entry.flags
     this.server = server
     this.admission = admission
@@ -107,7 +110,7 @@ export class Gates {
     if (server.memoryLimit() === 0) this.checks.full = false
     this.memoryMark = this.findMemoryMark()
     this.nearLimit = server.keyspace.arena.used >= this.memoryMark
-    if (this.checksAll || admission.diskError() !== null) closed |= -1
+    if (this.checksAll || this.grown.isDecided || admission.diskError() !== null) closed |= -1
     // Commands that run scripts have `no_mandatory_keys`; the script may declare that it writes.
     const writes = flagBit.write | flagBit.no_mandatory_keys
     if (settings.minReplicasToWrite > 0 || server.migratingKeys.size > 0) closed |= writes
@@ -183,6 +186,8 @@ export class Gates {
     if (pauses) return 'postpone'
     const withoutQuorum = this.quorum?.check(client, entry, args, flags) ?? null
     if (withoutQuorum !== null) return withoutQuorum
+    const afterGrowth = this.grown.isDecided ? this.grown.verdict(client, entry, flags) : null
+    if (afterGrowth !== null) return afterGrowth
     const duringImport = checks.importing(client, flags)
     if (duringImport !== null) return { error: duringImport }
     if (client.has(clientState.multi) && !INSIDE_MULTI.has(entry.name))

@@ -1,11 +1,12 @@
 /**
- * Reasons to pause requests: CLIENT PAUSE, a failover, the end of the process. As in Redis, each reason ends
- * only its own pause, so a tool that pauses writes around a failover finds them still paused afterwards.
+ * Reasons to pause requests: CLIENT PAUSE, a failover, the switch to shards, the end of the process. As in
+ * Redis, each reason ends only its own pause, so a tool that pauses writes around a failover finds them still
+ * paused afterwards.
  */
 import type { Client } from '../../../shared/client/client.ts'
 import type { CommandEntry } from '../../../shared/command/entry.ts'
 
-type PauseReason = 'client' | 'failover' | 'shutdown'
+type PauseReason = 'client' | 'failover' | 'growth' | 'shutdown'
 
 /** While a pause lasts, the keyspace must not change: keys do not expire. */
 interface Pausable {
@@ -112,7 +113,7 @@ export class Pauses {
 
   /** Whether changes of users, settings and scripts wait too, since they might be lost with this primary. */
   get holdsSettings(): boolean {
-    return this.holdsOffset || this.inForce('client')?.isOfSentinel === true
+    return this.holdsOffset || this.has('growth') || this.inForce('client')?.isOfSentinel === true
   }
 
   /** How long the pauses still last. */

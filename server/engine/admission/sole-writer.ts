@@ -40,7 +40,13 @@ export class SoleWriter {
     const isAwaited = server.keyspace.state.steadyNow < this.awaitedUntil
     if (this.client !== undefined || isAwaited || !server.authority.may('write')) return IMPORTING
     server.metadata.delete('restore', 'pending')
-    server.metadata.delete('restore', 'writer')
+    unlock(server)
     return null
   }
+}
+
+/** The entry `source` says that the sole writer also decides when keys expire, as under `import-mode`. */
+export function unlock({ metadata }: Server): void {
+  metadata.delete('restore', 'writer')
+  metadata.delete('restore', 'source')
 }

@@ -32,6 +32,7 @@ export type Kind =
   | 'kept-login'
   | 'abandoned'
   | 'notified'
+  | 'growth'
   | 'index'
   | 'index-alias'
   | 'index-synonym'
@@ -80,6 +81,8 @@ export const KINDS: Readonly<Record<Kind, KindRow>> = {
   abandoned: { version: 1, isOfShard: true },
   /** server/engine/proxied/messages/kept-notifications.ts */
   notified: { version: 1, isOfShard: true },
+  /** server/commands/connection/proxy-growth.ts */
+  growth: { version: 1, isOfShard: true },
   /** These four: server/search/stored.ts */
   index: { version: 1, isOfShard: false },
   'index-alias': { version: 1, isOfShard: false },

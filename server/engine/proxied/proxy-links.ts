@@ -2,6 +2,7 @@
 
 import type { ProxiedClient } from '../../../shared/client/client.ts'
 import { NO_SESSION, Replies } from '../../log/session-table.ts'
+import type { Grown } from '../admission/grown.ts'
 import { logsMessages } from '../admission/quiet-log.ts'
 import type { ServerContext } from '../context.ts'
 import type { Propagation } from '../propagation.ts'
@@ -48,6 +49,7 @@ export class ProxyLinks {
   readonly waiting: Waiting
   readonly notifications: KeptNotifications
   readonly batch: Batch
+  readonly grown: Grown
   readonly keptLogins: KeptLogins
   /** These four are set with `hasProxies`, because their code is loaded when the first proxy comes. */
   feeds!: Feeds
@@ -68,8 +70,9 @@ export class ProxyLinks {
   /** For how many seconds sessions with replies have had no connection to this primary. */
   private absentS = new Map<string, number>()
 
-  constructor(ctx: ServerContext, propagation: Propagation, waiting: Waiting) {
+  constructor(ctx: ServerContext, propagation: Propagation, waiting: Waiting, grown: Grown) {
     this.ctx = ctx
+    this.grown = grown
     this.server = ctx.server
     this.propagation = propagation
     this.waiting = waiting
@@ -82,6 +85,7 @@ export class ProxyLinks {
     const { busy, keyspace, replicationLog } = this.server
     const setId = this.reign.setId()
     if (busy !== null) return
+    this.reviewGrowth()
     if (this.hasProxies) this.feeds.cron()
     this.keptLogins.cron(this.open, this.killed)
     if (this.hasProxies && this.feeds.subscribers.size > 0) this.numberMessages()
@@ -95,6 +99,10 @@ export class ProxyLinks {
     if (++this.tidyings % SWEEP_S === 0) this.releaseAbandoned()
     this.tidiedAt = keyspace.state.steadyNow
     this.tidiedTo = replicationLog.end
+  }
+
+  reviewGrowth(): void {
+    if (this.grown.isDecided) this.grown.review(client => this.waiting.dismissals.add(client))
   }
 
   /** Their entries stay, so a proxy that does come back learns that its outcomes are unknown. */

@@ -1,7 +1,7 @@
 /* `holdfast up --shards 2` as a new user runs it, with its page in a real browser. */
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
@@ -45,18 +45,12 @@ function table() {
 }
 
 test('mistakes are named before anything starts', async () => {
-  mkdirSync(join(directory, 'other/server-1'), { recursive: true })
-  writeFileSync(join(directory, 'other/server-1/redis.conf'), `port ${port}\n`)
   const said = await Promise.all([
     mistake('up', '--shards', '0'),
     mistake('up', '--shards', '3', '--port', port, '--bus-port', port + 8),
-    holdfast('up', '--shards', '3', '--data', 'other').then(({ code, err }) => `${code} ${err}`),
   ])
   expect(said[0]).toBe('--shards must be a number from 1 to 16.\n')
   expect(said[1]).toContain('share ports')
-  expect(said[2]).toContain('1 other holds an appliance with sentinels, not a cluster of 3 shards')
-  expect(said[2]).toContain('docs/to-shards.md')
-  expect(said[2]).not.toContain('remove')
 })
 
 test('a cluster starts, heals itself, and goes on after nodes have lost their files', {

@@ -1,6 +1,6 @@
 /*
- * docs/to-shards.md, followed command by command. The requests of `CASES` go to the old URL while it is checked, and
- * later to the new one, so the check is held to what the proxy and the nodes really refuse.
+ * The check of docs/to-shards.md, and an import into shards and back. The requests of `CASES` go to the old URL while it
+ * is checked, and later to that of shards, so the check is held to what the proxy and the nodes really refuse.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,14 @@ import { launch } from '../cli/tool.ts'
 import { up } from './running-up.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/to-shards.md'), 'utf8')
-const blocks = new Map([...page.matchAll(/```sh (\w+)\n(.*?)\n```/gs)].map(([, name, text]) => [name, text!]))
+const STEPS = {
+  check: /```sh check\nholdfast (.*?)\n```/s.exec(page)![1],
+  start: 'up --shards 3 --data shards --port 7001 --proxy-port 17000 --set pipeline-order=release',
+  preview: 'import redis://127.0.0.1:16379 --data shards --dry-run',
+  import: 'import redis://127.0.0.1:16379 redis://127.0.0.1:17000 --follow',
+  status: 'status --data shards',
+  back: 'import redis://127.0.0.1:17000 redis://127.0.0.1:16379 --replace --follow',
+}
 const PASSWORD = 'pass-of-default'
 const VALUE = 'a-private-value'
 const SET = 'return(redis.call("set",ARGV[1],"1"))'
@@ -67,15 +74,9 @@ async function failing(port: number): Promise<string[]> {
 test('the check names what shards refuse, and the data, users and settings move there and back', async () => {
   const oldUrl = await freePort()
   const ports: Record<string, number> = { 16379: oldUrl }
-  const env = Object.fromEntries(
-    [...blocks.get('password')!.matchAll(/export (\w+)=/g)].map(([, name]) => [name, PASSWORD]),
-  )
-  const wordsOf = (step: string) =>
-    blocks
-      .get(step)!
-      .replace(/\b(16379|17000|7001)\b/g, port => String(ports[port]))
-      .split(' ')
-      .slice(1)
+  const env = { HOLDFAST_PASSWORD: PASSWORD, HOLDFAST_SOURCE_PASSWORD: PASSWORD }
+  const wordsOf = (step: keyof typeof STEPS) =>
+    STEPS[step].replace(/\b(16379|17000|7001)\b/g, port => String(ports[port])).split(' ')
   const run = (...words: (string | number)[]) => launch(words, { env }).ended
   /** Returns what presses Ctrl-C. */
   const begin = async (words: string[], ready: string) => {

@@ -40,6 +40,8 @@ export interface ClusterSetup {
   /** Whether each passes for a release without the registers, so that Redis's rule holds. */
   readonly isMixed?: boolean
   readonly written?: Written
+  /** For a cluster beside another deployment, whose servers have the usual addresses. */
+  readonly beside?: World
   readonly nodeTimeoutMs: number
   /** Lines of every configuration file. */
   readonly directives: readonly string[]
@@ -74,7 +76,7 @@ export class Shards {
 
   /** No process runs yet. */
   constructor(seed: number, setup: ClusterSetup) {
-    this.world = new World(seed, setup.written)
+    this.world = setup.beside ?? new World(seed, setup.written)
     this.foundsItself = lacksRecord(setup.directives.join()) && setup.written === undefined
     this.setup = this.foundsItself ? { ...setup, directives: [RECORDED, ...setup.directives] } : setup
     this.manners = new Manners(this.world)
@@ -91,7 +93,7 @@ export class Shards {
 
   addServer(...more: string[]): Machine {
     const { nodeTimeoutMs, hasNames, directives } = this.setup
-    let number = this.servers.length + 1
+    let number = this.servers.length + (this.setup.beside ? 101 : 1)
     while (this.servers.some(({ host }) => host === `10.0.1.${number}`)) number++
     const lines = ['cluster-enabled yes', `cluster-node-timeout ${nodeTimeoutMs}`, ...directives, ...more]
     if (hasNames) lines.push(`cluster-announce-hostname node-${number}`)

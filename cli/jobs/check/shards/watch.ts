@@ -26,6 +26,8 @@ export interface WatchFlags {
   /** Seconds. */
   readonly for?: number
   readonly crossShardWrites?: boolean
+  /** Ctrl-C ends the process, and not just the watch. */
+  readonly isWhole?: boolean
 }
 
 const HAS_SHARDS = 'That is a cluster already; --shards checks a deployment without shards.'
@@ -92,8 +94,10 @@ class Watch {
       this.wake()
     }
     const cancel = deadline(1000 * seconds, stop)
-    for (const signal of SIGNALS) process.on(signal, stop)
-    warn(`Watching ${monitor.where} for ${roughly(seconds)}, which slows it down. Ctrl-C ends that earlier.`)
+    const { isWhole } = this.flags
+    for (const signal of isWhole ? [] : SIGNALS) process.on(signal, stop)
+    const way = isWhole ? '' : ' Ctrl-C ends that earlier.'
+    warn(`Watching ${monitor.where} for ${roughly(seconds)}, which slows it down.${way}`)
     const { patienceMs } = monitor
     monitor.patienceMs = Infinity
     const reading = attempt(this.read()).finally(stop)

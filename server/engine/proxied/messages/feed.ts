@@ -157,6 +157,11 @@ export class Feed implements MessageFeed, Follower {
     else this.replay?.requestBegins()
   }
 
+  /** Whether it has had all messages of the log. */
+  get isCurrent(): boolean {
+    return this.replay === null && this.phase !== 'broken'
+  }
+
   get holdsRequest(): boolean {
     return this.phase === 'broken' || this.replay?.holdsRequest === true
   }

@@ -53,6 +53,13 @@ export class KeptNotifications implements NotificationKeeper {
     this.numbering.numberMessages()
   }
 
+  /** Listeners are about to come from another deployment. */
+  expect(): void {
+    this.listeners.add(this)
+    this.review()
+    this.listeners.delete(this)
+  }
+
   begin(): boolean {
     const begins = this.areKept && !this.propagation.inTransaction && !this.server.keyspace.state.isReplica
     if (begins) this.propagation.begin()
