@@ -77,8 +77,9 @@ export async function up(typed: Given, words: Words): Promise<void> {
 
 /** A line that names the ports of the servers and sentinels stays right when the shards have others. */
 function withoutFormerPorts(given: Given, dataDirectory: string): Given {
-  const isAboutToGrow = keptShards(dataDirectory) === 0 && given.shards !== undefined
-  const former = keptPorts(isAboutToGrow ? dataDirectory : join(dataDirectory, FORMER))
+  const isGrowing =
+    keptShards(dataDirectory) === 0 ? given.shards !== undefined : new WishFiles(dataDirectory).wish !== null
+  const former = keptPorts(isGrowing ? dataDirectory : join(dataDirectory, FORMER), 0)
   const { port, sentinelPort, ...rest } = given
   return {
     ...rest,

@@ -389,7 +389,7 @@ function aboutOneNode({ name }: CommandEntry): string {
     : `ERR ${advice}`
 }
 
-/** In database 0, one of ours is just a slot, or has a position of at least 2 ** 28 above it (given-cursors.ts). */
+/** One of database 0 is just a slot, or has a position of at least 2 ** 28 above it (given-cursors.ts). */
 function isPlainCursor(cursor: number): boolean {
   return cursor >= SLOT_COUNT && cursor < 2 ** 28 * SLOT_COUNT
 }
