@@ -24,7 +24,10 @@ test('the hosts of init move to a cluster of init, and their proxies do without 
   let closes = 0
   const client = new Redis({ host: address(1), port: it.port + 2, password: PASSWORD })
   onTestFinished(() => client.disconnect())
-  await client.on('reconnecting', () => closes++).mset('a', 1, 'b', 2)
+  await client
+    .on('error', () => {})
+    .on('reconnecting', () => closes++)
+    .mset('a', 1, 'b', 2)
   const node = `${address(4)}:${it.port}`
   const said = await it.shell(`${holdfast} cluster adopt ${address(1)}:${it.port + 1} ${node} --for 0`)
   expect(said).toContain('The shards serve the URL now')
