@@ -16,9 +16,9 @@ import {
 const growth = record({
   /** Each copy has another, and only the latest may end in the switch. */
   id: word,
-  /** Writes wait during `held`, but only for a moment. `moved` is final. */
-  stage: oneOf(['copying', 'held', 'moved']),
-  /** Counts the holds of this copy. The stage does not, because an entry may be logged twice. */
+  /** `moved` is final. */
+  stage: oneOf(['copying', 'moved']),
+  /** Counts the holds of this copy, and so marks each in the log, where an entry may stand twice. */
   holds: count,
   /** The `deployment-id` of the cluster, and its nodes. */
   deployment: word,

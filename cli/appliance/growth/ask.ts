@@ -3,7 +3,6 @@
  * The supervisor starts the nodes, this process runs the job, and the supervisor then keeps or removes them.
  */
 import { existsSync } from 'node:fs'
-import { createStore } from '../../../proxy/config/directives.ts'
 import type { Growth } from '../../../shared/resp/proxy-growth.ts'
 import type { Target } from '../../core/connect/target.ts'
 import { attempt } from '../../core/errors/failure.ts'
@@ -26,7 +25,7 @@ import { holdsCache } from '../cache.ts'
 import { givenDirectives } from '../directives.ts'
 import type { Given } from '../given.ts'
 import { givenLogins } from '../logins.ts'
-import { checkProxyWishes, isProxyWish } from '../proxy-wishes.ts'
+import { checkProxyWishes, isProxyWish, storeWith } from '../proxy-wishes.ts'
 import { StoredSetup } from '../stored-setup.ts'
 import { FORMER, WishFiles } from './wish.ts'
 
@@ -114,11 +113,7 @@ async function linesFor(old: Layout, given: Given): Promise<Line[]> {
 }
 
 function flagsOf(lines: readonly Line[], { force, watch }: Given): GrowthFlags {
-  const store = createStore()
-  const place = { file: '', line: 0, text: '' }
-  store.load(
-    [['shards', 'localhost'], ...lines.filter(isProxyWish)].map(line => ({ argv: [...line], place })),
-  )
+  const store = storeWith(lines.filter(isProxyWish))
   return {
     crossShardWrites: store.bool('cross-shard-writes'),
     pipelineOrder: store.text('pipeline-order') as Growth['order'],

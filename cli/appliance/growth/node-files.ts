@@ -51,10 +51,10 @@ export function writeNodes(plan: Layout, old: Layout, wish: Wish): void {
     ...(hasUsualLimit ? [usualMaxmemory(plan.nodes.length)] : []),
     ...wish.lines.filter(line => !isProxyWish(line)),
   ].slice(-1)
+  const inherited = model.lines.filter(line => !OF_PLACE.some(topics => topics.test(topicOf(line))))
   const id = randomHex(8)
   writeConfigs(plan)
   for (const node of plan.nodes) {
-    const inherited = model.lines.filter(line => !OF_PLACE.some(topics => topics.test(topicOf(line))))
     writeLines(node, [...inherited, PARTIAL_COVERAGE, ['deployment-id', id]])
     writeLines(node, limits)
   }

@@ -6,6 +6,7 @@
 import { readRequest } from '../../../server/engine/metadata/format.ts'
 import { controlKind } from '../../../server/log/control-records.ts'
 import { unwrapOptional } from '../../../server/log/optional-commands.ts'
+import { textsOf } from '../../../server/search/words.ts'
 import { slotOfKey } from '../../../shared/bytes/key-slot.ts'
 import { withView } from '../../../shared/bytes/view.ts'
 import { type CommandEntry, flagBit } from '../../../shared/command/entry.ts'
@@ -144,13 +145,14 @@ export class Relay implements Disposable {
 
   private flush(args: Args, isOfAll: boolean): void {
     const isSpread = isOfAll || this.db === 0
-    for (const outlet of isSpread ? this.outlets : [this.outletOf(args, 0)]) this.add(outlet, wordsOf(args))
+    for (const outlet of isSpread ? this.outlets : [this.outletOf(args, 0)])
+      this.add(outlet, textsOf(args, 0))
     if (isSpread) this.mirror.flushed()
   }
 
   private routeByKeys(entry: CommandEntry, args: Args): void {
     const { db, found } = this
-    const words = wordsOf(args)
+    const words = textsOf(args, 0)
     if (entry.name === 'move' || (entry.name === 'copy' && words.slice(3).some(word => /^db$/i.test(word))))
       throw refused(args, 'involves two databases')
     entry.keys.find(args, found)
@@ -184,10 +186,6 @@ export class Relay implements Disposable {
     })
     await Promise.all(exchanges)
   }
-}
-
-function wordsOf(args: Args): string[] {
-  return Array.from({ length: args.argc }, (_, at) => args.text(at))
 }
 
 function refused(args: Args, fault: string): Fatal {

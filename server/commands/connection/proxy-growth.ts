@@ -77,7 +77,7 @@ function hold(server: Server, links: ProxyLinks, growth: Growth, ms: number): st
   // One hold after the other would keep the writers waiting for longer than either has said.
   if (server.pauses.has('growth')) return 'TRYAGAIN Writes are held already'
   server.pauses.begin('growth', ms, false)
-  write(server, { ...growth, stage: 'held', holds: growth.holds + 1 })
+  write(server, { ...growth, holds: growth.holds + 1 })
   holds.set(server, { historyId: links.reign.historyId(), offset: server.replicationLog.end })
   return null
 }
