@@ -75,6 +75,7 @@ const LIVE = {
   'rbac.create': false,
   commonAnnotations: MAP,
   'auth.oldPasswordSeconds': 60,
+  ...below(['cluster.growth'], { enabled: true, watchSeconds: 10, force: true }),
   ...below(['server'], { replicas: 5, updateStrategy: 'OnDelete', primaryLastHook: false }),
   ...below(['server.persistence'], { whenDeleted: 'Delete', whenScaled: 'Delete' }),
   ...below(['server', 'sentinel', 'proxy'], {
@@ -152,7 +153,6 @@ const REFUSED = {
   deploymentId: 'other',
   cache: true,
   'auth.enabled': false,
-  'cluster.enabled': true,
   ...below(['server', 'sentinel'], { port: 7000 }),
   'server.primaryPort': 7000,
   'server.sharedConfig': 'no',
@@ -178,6 +178,7 @@ export const CHANGES: readonly Change[] = [
         'tls.enabled': true,
         'tls.encryptLinks': false,
         'proxy.enabled': false,
+        'cluster.enabled': true,
       },
       refused: REFUSED,
     },

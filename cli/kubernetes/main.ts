@@ -49,6 +49,7 @@ import { Agent, type Part } from './state/agent.ts'
 import { inForce } from './state/in-force.ts'
 
 const FAILURES = new Map([
+  ['primary-last', 'This is refused'],
   ['restore', 'The restore has failed'],
   ['site', 'The command has failed'],
   ['take-over', 'The takeover has failed'],
@@ -157,7 +158,8 @@ async function startProxy(endpoints: Endpoints | null): Promise<void> {
   const url = env.HOLDFAST_ANNOUNCE_URL?.replace(/^\w+/, env.HOLDFAST_TLS_FOLDER ? 'rediss' : 'redis')
   const more = [...(id ? ['--deployment-id', id] : []), ...(url ? ['--announce-url', url] : [])]
   if (agent !== null && endpoints !== null) void watchOtherProxies(env, endpoints, log)
-  return run('proxy', [...process.argv.slice(3), ...more, ...(agent?.proxyArgs() ?? [])])
+  const given = process.argv.slice(3)
+  return run('proxy', [...(agent?.proxyArgs(given) ?? given), ...more])
 }
 
 /** Null for a pod that has no access to the API. */

@@ -4,8 +4,8 @@
  * by a planned failover, unless the pods stay. The hook runs at every upgrade, and at every sync of
  * Argo CD, so it compares the digest of the new pod template with that of the release in the cluster.
  *
- * It never fails, because the upgrade may be the repair of a broken set. If the role stays where it is, the
- * primary hands over when its own pod is replaced.
+ * No trouble of the release fails it, because the upgrade may be the repair. If the role stays where it is,
+ * the primary hands over when its own pod is replaced.
  */
 
 import { existsSync, readFileSync } from 'node:fs'
@@ -15,17 +15,23 @@ import { ANSWER_MS, contact } from './contact.ts'
 import { askMajority, primaryAbroad, samePeer } from './find-primary.ts'
 import { peerOf, readSentinels, required, type Sentinels } from './pod.ts'
 import { putInForce, stateAt } from './state/in-force.ts'
+import { hasShards } from './state/state.ts'
 
 /** A network policy may admit a new pod only after some seconds. */
 const REACHED_WITHIN_MS = 5000
 /** Longer than a sentinel waits for a promotion. */
 const MOVED_WITHIN_MS = 10_000
 
-/** Returns the outcome, as a line for the log. */
+/**
+ * Returns the outcome, as a line for the log.
+ * @throws to stop a rollback to the time before a move to shards, which no template can refuse
+ */
 export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
+  const state = await Promise.try(stateAt, env.HOLDFAST_STATE_FILE ?? '').catch(() => null)
+  if (state !== null && hasShards(state))
+    throw new Error('the release has moved to shards, and cannot go back to a revision with sentinels')
   try {
     if (keepsServers(env)) return 'The servers are not replaced, so the primary stays where it is'
-    const state = stateAt(env.HOLDFAST_STATE_FILE ?? '')
     if (state !== null) putInForce(env, state)
     const set = readSentinels(env)
     if (await primaryAbroad(set)) return 'This site is not the active one, so it has no primary to move'

@@ -75,7 +75,7 @@ tls:
   extraAddresses: []
 
 cluster:
-  # -- Whether the keys are divided among shards, as in Redis Cluster, without sentinels. A release cannot change this.
+  # -- Whether the keys are divided among shards, as in Redis Cluster, without sentinels. A running release [moves to them](../../docs/to-shards.md#on-kubernetes), and never back.
   enabled: false
   # -- Number of shards, each with `server.replicas` servers. 3 to 64. Another number moves the slots.
   shards: 3
@@ -85,6 +85,13 @@ cluster:
   secret: ""
   # -- A Secret of yours that has it, under the key `secret`.
   existingSecret: ""
+  growth:
+    # -- Whether the servers and sentinels stay beside the shards, for a move. `auto`: until the release has moved. Rendered manifests need `true` for that time.
+    enabled: auto
+    # -- How long the applications are watched before a move, seconds; 0 for not at all.
+    watchSeconds: 60
+    # -- Whether the release moves although that would break a client.
+    force: false
   manager:
     # -- Processor and memory of a cluster's manager. Without a cluster, the manager has the sentinels' resources and nodes.
     resources:

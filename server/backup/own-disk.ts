@@ -3,7 +3,8 @@
  * more copy of the data, in a rewrite or a full sync. So the history gives way in three steps as the disk
  * fills. Its older spans are deleted, then it takes no snapshot, and at last it is deleted whole.
  *
- * This also deletes a history that nobody continues, such as the one from before `backup-to` named a store.
+ * This also deletes a history that nobody continues, such as the one from before `backup-to` named a store,
+ * or from before a move to shards.
  */
 import type { Files } from '../../shared/ports/files.ts'
 import { LOCAL_DIRECTORY } from '../config/directives/backup.ts'
@@ -12,7 +13,7 @@ import { runTask, type Task } from '../scheduler/task.ts'
 import type { Turns } from '../scheduler/turns.ts'
 import { factName } from './facts.ts'
 import { Lane } from './lane.ts'
-import { HOUR_MS } from './layout.ts'
+import { HOUR_MS, isUnsharded } from './layout.ts'
 import { readDeployments } from './ownership.ts'
 import { LOCAL_RETENTION_S, retentionOf } from './reach.ts'
 import { StoreError, type StorePort } from './store.ts'
@@ -35,6 +36,7 @@ export class OwnDisk {
   private readonly lane: Lane
   private measureAt = 0
   private sweepAt = 0
+  private formerAt = 0
   /** Since when the data files have lacked room. */
   private shortSince = Infinity
   private isSweeping = false
@@ -82,6 +84,11 @@ export class OwnDisk {
     this.mayHaveHistory ||= use !== 'none'
     if (use !== 'none') this.sweepAt = 0
     if (now >= this.measureAt) runTask(this.measure(this.lane))
+    if (this.isSweeping) return
+    if (now >= this.formerAt && this.server.metadata.get('growth', 'former')) {
+      this.formerAt = now + HOUR_MS
+      runTask(this.sweep(false, isUnsharded))
+    }
     if (use !== 'none' || !this.mayHaveHistory || this.isSweeping) return
     // After a start, the archiver needs a moment to begin.
     this.sweepAt ||= now + HOUR_MS
@@ -100,13 +107,13 @@ export class OwnDisk {
   }
 
   /** Deletes the folders that have expired, or all. */
-  private *sweep(takesAll: boolean): Task {
+  private *sweep(takesAll: boolean, isMeant = (_folder: string): boolean => true): Task {
     const { lane, server } = this
     const untilMs = server.keyspace.state.now - 1000 * Math.max(LOCAL_RETENTION_S, retentionOf(server))
     this.isSweeping = true
     try {
       const all = (yield* lane.follow(readDeployments())).flatMap(({ folders }) => folders)
-      const ended = all.filter(({ endMs }) => takesAll || endMs < untilMs)
+      const ended = all.filter(({ name, endMs }) => isMeant(name) && (takesAll || endMs < untilMs))
       for (const { name, facts } of ended) {
         const folder = new StoredFolder(lane, name)
         yield* folder.removeHistory()

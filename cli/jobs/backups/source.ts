@@ -107,11 +107,7 @@ export async function withSource<T>(
       : openForTool(storeOptions(flags, { ...told, location }, isOurs), flags.quiet)
   told = await beforeShards(told, flags, recipient, open)
   const { location } = told
-  if (
-    location === LOCAL
-      ? told.isOfOtherSite || told.isFormer
-      : !/^\w+:\//.test(location) && !existsSync(location)
-  )
+  if (location === LOCAL ? told.isOfOtherSite : !/^\w+:\//.test(location) && !existsSync(location))
     throw new Mistake(lackIn(told) ?? `There is no directory ${location} on this machine.`)
   try {
     using store = open(location)
@@ -226,11 +222,7 @@ async function* untilShards(history: ShardHistory, sinceMs: number): AsyncGenera
 
 /** Why there are no backups, if the deployment has told. */
 function lackIn({ folder, isFormer, isOfOtherSite, lag, location }: Told): string | null {
-  if (isFormer && location === LOCAL)
-    return (
-      'That was before the move to shards, and the former servers have that history on their disks. Aim ' +
-      '"holdfast backups export" at them, and restore the file here.'
-    )
+  if (isFormer && location === LOCAL) return 'That was before the move to shards, whose history has expired.'
   if (!isOfOtherSite) return lag
   if (location === LOCAL)
     return (

@@ -31,8 +31,5 @@ export async function adopt(old: string, cluster: string | undefined, flags: Fla
   if (cluster === undefined) throw new Mistake('Name a node of the cluster too.')
   await run((from, to) => growToShards(from, to, flags))
   if (flags.quiet || flags.dryRun) return
-  print(
-    'The shards serve the URL now. Keep the old servers until each proxy has the directive "shards",',
-    'because one that restarts before finds the shards through them.',
-  )
+  print('The shards serve the URL now. The old servers may stop when each proxy has the directive "shards".')
 }

@@ -25,6 +25,8 @@ const OF_TOOLS = /^(NULL|auth|info|proxy|role|sentinel.*)$/
 export interface FitnessFlags extends WatchFlags {
   /** Go on although shards would refuse some of the requests that were seen. */
   readonly force?: boolean
+  /** Nobody reads the notes in time to stop the move. */
+  readonly isUnattended?: boolean
 }
 
 /**
@@ -40,7 +42,11 @@ export async function judgeApplications(from: Operation, site: Site, flags: Fitn
       expectRulesInSlots(from, session),
     )
   const direct = await directClients(from, site.servers.filter(answers))
-  const notes = direct.length === 0 ? [] : [directText(direct)]
+  const named = direct.slice(0, NAMED_MAX).join(', ') + (direct.length > NAMED_MAX ? ', ...' : '')
+  const fault = `clients do not use the URL, and will get errors after the switch: ${named}.`
+  if (named && flags.isUnattended && !flags.force)
+    throw new Refusal(`these ${fault} --force moves all the same`)
+  const notes = named ? [`These ${fault}`] : []
   return flags.for === 0 ? notes : [...notes, ...(await watch(from, flags))]
 }
 
@@ -98,10 +104,12 @@ async function directClients(op: Operation, servers: readonly Server[]): Promise
   const labels = new Set<string>()
   for (const server of servers) {
     const own = fieldsOf(await op.ask<string>(server, 'CLIENT', 'INFO'))
+    const [, port] = await op.ask<string[]>(server, 'CONFIG', 'GET', 'primary-port')
+    const ends = [own.laddr, own.laddr?.replace(/\d+$/, port ?? '')]
     for (const row of (await op.ask<string>(server, 'CLIENT', 'LIST')).split('\n').filter(Boolean)) {
       const { addr = '', cmd = '', flags = '', id, laddr, name = '', user } = fieldsOf(row)
       const isOwn = id === own.id || user === NODE_USER || /[SM]/.test(flags) || isPeer({ name })
-      if (laddr === own.laddr && !isOwn && !name.startsWith('holdfast-') && !OF_TOOLS.test(cmd))
+      if (ends.includes(laddr) && !isOwn && !name.startsWith('holdfast-') && !OF_TOOLS.test(cmd))
         labels.add(`${addr.replace(/:\d+$/, '')}${name && ` name=${name}`} user=${user}`)
     }
   }
@@ -110,11 +118,6 @@ async function directClients(op: Operation, servers: readonly Server[]): Promise
 
 function fieldsOf(row: string): Record<string, string | undefined> {
   return Object.fromEntries(row.matchAll(/([^ =]+)=([^ \n]+)/g).map(([, name, value]) => [name, value]))
-}
-
-function directText(labels: readonly string[]): string {
-  const names = labels.slice(0, NAMED_MAX).join(', ') + (labels.length > NAMED_MAX ? ', ...' : '')
-  return `These clients do not use the URL, and will get errors after the switch: ${names}.`
 }
 
 async function watch(op: Operation, flags: FitnessFlags): Promise<string[]> {

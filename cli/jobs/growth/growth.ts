@@ -15,6 +15,7 @@ import { count } from '../../core/output/output.ts'
 import { hasSlots } from '../cluster/nodes.ts'
 import { Copy, endAnnouncements } from './copy.ts'
 import { expectFit, type FitnessFlags, isHeard, judgeApplications, lackingProxies } from './fitness.ts'
+import { carryHistory } from './history.ts'
 import { lookAtBoth, lookAtOld, type Sides } from './sides.ts'
 
 const COPIES_MAX = 5
@@ -26,6 +27,8 @@ export interface GrowthFlags extends FitnessFlags {
   readonly quiet?: boolean
   /** `expectMovable` has passed. */
   readonly isJudged?: boolean
+  /** Where the proxies are to find the shards, if the nodes' addresses do not last. */
+  readonly seeds?: Growth['nodes']
 }
 
 /** @param from the old deployment; `to` is the cluster */
@@ -71,6 +74,13 @@ export async function growToShards(from: Operation, to: Operation, flags: Growth
       return { steps: [step], result: undefined, check }
     },
   )
+  if (from.dryRun) return
+  const carry = async (): Promise<true> => carryHistory(from, to, await lookAtBoth(from, to)).then(() => true)
+  from.renew()
+  // The move has switched, so the old servers must not be kept from their end.
+  await from.until(carry, { gaveUp: lack => lack }).catch(({ message }: Error) => {
+    from.warn(`The history for an undo stays on the disks of the old servers. ${message}`)
+  })
 }
 
 /**
@@ -126,13 +136,13 @@ function idOf({ shards }: Cluster): string {
   return shards.map(({ primary }) => primary.info?.deploymentId).find(Boolean) ?? ''
 }
 
-function termsOf(cluster: Cluster, { crossShardWrites, pipelineOrder }: GrowthFlags): Growth {
+function termsOf(cluster: Cluster, { crossShardWrites, pipelineOrder, seeds }: GrowthFlags): Growth {
   return {
     id: randomHex(8),
     stage: 'copying',
     holds: 0,
     deployment: idOf(cluster),
-    nodes: cluster.nodes.map(({ host, port }) => ({ host, port })),
+    nodes: seeds ?? cluster.nodes.map(({ host, port }) => ({ host, port })),
     spansShards: crossShardWrites === true,
     order: pipelineOrder ?? 'connection',
     marks: [],

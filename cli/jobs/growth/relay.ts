@@ -20,7 +20,7 @@ import { attempt, sentence } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
 import { keyText } from '../../core/files/rdb-file.ts'
 import { deadline } from '../../core/io/ports.ts'
-import { Fatal } from '../../core/operation/refusal.ts'
+import { Fatal, Refusal } from '../../core/operation/refusal.ts'
 import { size } from '../../core/output/output.ts'
 import { commandsOf } from '../check/configuration.ts'
 import type { Destination } from '../restore/destination.ts'
@@ -188,7 +188,7 @@ export class Relay implements Disposable {
   }
 }
 
-function refused(args: Args, fault: string): Fatal {
+function refused(args: Args, fault: string): Refusal {
   const key = args.argc > 1 ? ` ${keyText(args.view(1))}` : ''
-  return new Fatal(`An application has run ${args.keyword(0)}${key}, which ${fault}. ${UNMOVED}`)
+  return new Refusal(`an application has run ${args.keyword(0)}${key}, which ${fault}. ${UNMOVED}`)
 }

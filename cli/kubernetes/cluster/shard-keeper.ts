@@ -52,6 +52,8 @@ export class ShardKeeper {
   pending: string | null = 'The manager is starting.'
   /** The size that the values give each StatefulSet. Another one is not going to last. */
   wantedSizes: Readonly<Record<string, number>> = {}
+  /** The mark of the founding is still that of the servers from which the release is to move. */
+  isNew = false
   private readonly env: NodeJS.ProcessEnv
   private readonly log: Log
   private readonly shards: number
@@ -92,7 +94,8 @@ export class ShardKeeper {
     const sets = await this.currentSets()
     const inventory = await this.ask(sets)
     await this.spreadSecret(inventory)
-    const { mark } = await this.roster.read()
+    const { mark: read } = await this.roster.read()
+    const mark = this.isNew && read === 'set' ? 'unknown' : read
     const next = nextStep(inventory, sets, this.shards, mark === 'unset')
     const step = mark === 'set' ? withoutLoss(next, this.roster.remedy) : next
     const repairs = this.dueRepairs(step.kind === 'repair' ? step.repairs : [])
@@ -123,13 +126,7 @@ export class ShardKeeper {
   }
 
   private async currentSets(): Promise<readonly ShardSet[]> {
-    const { shards, sets, hasOtherMode } = await this.sets.read()
-    if (hasOtherMode) {
-      throw new Mistake(
-        'This release runs a primary with sentinels, whose data a cluster would not have. ' +
-          'Set cluster.enabled to false again, and install the cluster as a second release.',
-      )
-    }
+    const { shards, sets } = await this.sets.read()
     const asWanted = (set: ShardSet): ShardSet => {
       const voters = this.wantedSizes[set.name]
       return { ...set, size: Math.max(set.size, voters ?? 0), voters }

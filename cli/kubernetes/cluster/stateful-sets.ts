@@ -19,8 +19,6 @@ export interface Release {
   readonly shards: number | null
   /** By number. */
   readonly sets: readonly ShardSet[]
-  /** Whether the servers of the mode with sentinels exist under the same name. */
-  readonly hasOtherMode: boolean
 }
 
 interface Listed {
@@ -48,16 +46,15 @@ export class StatefulSets {
       if (!name.startsWith(prefix) || !/^\d+$/.test(number)) return []
       return [{ name, uid, number: Number(number), size: spec.replicas }]
     })
-    const named = (name: string) => items.find(({ metadata }) => metadata.name === name)
+    const first = items.find(({ metadata }) => metadata.name === `${prefix}0`)
     return {
-      shards: Number(named(`${prefix}0`)?.metadata.annotations?.[SHARDS]) || null,
+      shards: Number(first?.metadata.annotations?.[SHARDS]) || null,
       sets: sets.sort((a, b) => a.number - b.number),
-      hasOtherMode: named(this.fullname) !== undefined,
     }
   }
 
   /** Fails if the shard has been made anew since it was read. */
-  async delete({ name, uid }: ShardSet): Promise<void> {
+  async delete({ name, uid }: Pick<ShardSet, 'name' | 'uid'>): Promise<void> {
     await this.ask('DELETE', `/${name}`, { preconditions: { uid } })
   }
 

@@ -4,6 +4,16 @@ import type { Peer } from '../../../shared/io/net/conversation.ts'
 import type { State } from '../state/state.ts'
 import type { Wish } from './wish.ts'
 
+/** The keys that a release can lose. */
+const OF_SENTINELS = [
+  'replicaHost',
+  'replicaPort',
+  'sentinelHost',
+  'sentinelPort',
+  'sentinels',
+  'primaryName',
+]
+
 /**
  * Null for a key that it must not have.
  * @param given the keys that follow from the values alone
@@ -18,7 +28,7 @@ export function bindingOf(
   const uriOf = ({ host, port }: Peer): string => `${hasTls ? 'rediss' : 'redis'}://${login}${host}:${port}`
   const entry = (usesProxy && state.proxyService) || wish.direct
   return {
-    ...(given && { replicaHost: null, replicaPort: null, ...given }),
+    ...(given && { ...Object.fromEntries(OF_SENTINELS.map(key => [key, null])), ...given }),
     host: entry.host,
     port: String(entry.port),
     uri: uriOf(entry),

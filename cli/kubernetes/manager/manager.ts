@@ -23,9 +23,10 @@ export async function manage(env: NodeJS.ProcessEnv, log: (text: string) => void
   const api = new Api(env)
   const events = new Events(api, required(env, 'POD_NAMESPACE'), `${env.HOLDFAST_FULLNAME}-manager`, log)
   const observer = new Observer(env)
-  const reconciler = new Reconciler(env, log, observer, text => events.tell(text))
-  const inspector = new Inspector(api, text => events.tell(text))
   const shards = env.HOLDFAST_SHARDS ? new ShardKeeper(env, log) : null
+  const growth = env.HOLDFAST_GROWTH ? new (await import('./growth.ts')).Growth(env, shards!, log) : null
+  const reconciler = new Reconciler(env, log, observer, growth, text => events.tell(text))
+  const inspector = new Inspector(api, text => events.tell(text))
   const findings = (): Finding[] => [...inspector.findings, ...reconciler.findings]
   const change = (): string | null => reconciler.pending ?? shards?.pending ?? null
 
@@ -65,7 +66,7 @@ export async function manage(env: NodeJS.ProcessEnv, log: (text: string) => void
     shards &&
       repeat(async () => {
         shards.wantedSizes = reconciler.wantedSizes
-        return reconciler.hasState ? shards.round() : PAUSE_MS.state
+        return reconciler.keepsShards ? shards.round() : PAUSE_MS.state
       }),
   ])
 }

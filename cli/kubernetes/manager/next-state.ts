@@ -20,6 +20,8 @@ export interface Next {
   readonly steps: readonly string[]
   /** What a further step waits for. */
   readonly waits: string | null
+  /** Why no step can be taken until somebody acts. */
+  readonly warning?: string
 }
 
 /** Sentences on values that the release does not take, or that helm would have refused. */

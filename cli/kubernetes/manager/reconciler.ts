@@ -13,13 +13,17 @@ import { steadied } from '../state/memory.ts'
 import {
   changeOfFixed,
   FORMAT,
+  hasShards,
+  isState,
   readFound,
   readState,
   STATE_KEY,
   type State,
   VOLUME_KEY,
 } from '../state/state.ts'
+import { DroppedShards } from './dropped-shards.ts'
 import { firstState, pastOf } from './first-state.ts'
+import type { Growth } from './growth.ts'
 import type { Sight } from './inspector.ts'
 import { type Next, nextState, refusalsOf } from './next-state.ts'
 import type { Observer } from './observer.ts'
@@ -28,7 +32,7 @@ import { Replacements, sizeFor } from './replacements.ts'
 import { Rotation } from './rotation.ts'
 import { lackOfNames, Sources, type Wanted } from './sources.ts'
 import type { Wish } from './wish.ts'
-import { lateText, readWorkloads, type Workloads } from './workloads.ts'
+import { lateText, listWorkloads, ofMode, type Workloads, workloadsOf } from './workloads.ts'
 
 const PAUSE_MS = { working: 0, waiting: 1000, resting: 3000 }
 const SHRINK_MS = 2000
@@ -37,11 +41,20 @@ const BLOCKED_MS = 60_000
 /** Longer than a new pod waits to be found. */
 const STALLED_MS = 120_000
 
+/** What a round has read. `isMarked`: the release is marked as founded. */
+interface Round extends Sight {
+  readonly secret: Secret
+  readonly state: State
+  readonly isMarked: boolean
+}
+
 export class Reconciler {
   /** What is left to do, or what that waits for; null if nothing. */
   pending: string | null = 'The manager is starting.'
   /** Whether the environment has the logins of the release. */
   hasState = false
+  /** Whether the release has shards whose pods run. */
+  keepsShards = false
   /** The sizes of the servers' StatefulSets in the values. */
   wantedSizes: Wish['servers'] = {}
   /** The changes that it cannot carry out. */
@@ -59,6 +72,8 @@ export class Reconciler {
   private readonly tell: (text: string) => Promise<void>
   private readonly rotation: Rotation
   private readonly replacements: Replacements
+  private readonly dropped: DroppedShards
+  private readonly growth: Growth | null
   private seen = { picture: '', since: 0 }
   /** When the first server said what its volume has. */
   private heardAt: number | null = null
@@ -71,6 +86,7 @@ export class Reconciler {
     env: NodeJS.ProcessEnv,
     log: (text: string) => void,
     observer: Observer,
+    growth: Growth | null,
     tell: (text: string) => Promise<void>,
   ) {
     const name = required(env, 'HOLDFAST_FULLNAME')
@@ -84,6 +100,8 @@ export class Reconciler {
     this.tell = tell
     this.rotation = new Rotation(env)
     this.replacements = new Replacements(env, this.api, tell)
+    this.dropped = new DroppedShards(env, this.api)
+    this.growth = growth
   }
 
   /** Returns the pause before the next one. */
@@ -112,8 +130,9 @@ export class Reconciler {
     if (!data?.wish) return this.wait(`The ConfigMap ${this.env.HOLDFAST_ROSTER} has no wish.`)
     const wish: Wish = JSON.parse(data.wish)
     this.secrets.follows(wish)
-    const workloads = await readWorkloads(this.api, this.namespace, wish)
-    this.sight = { wish, workloads, state: this.sight?.state ?? null }
+    const listed = await listWorkloads(this.api, this.namespace, wish)
+    const workloads = workloadsOf(listed, wish)
+    if (!this.hasState) this.sight = { wish, workloads, state: null }
     const secret = await this.secrets.read(required(this.env, 'HOLDFAST_STATE'))
     if (secret === null) return this.wait(`The Secret ${this.env.HOLDFAST_STATE} does not exist.`)
     if (!secret.data[STATE_KEY]) return this.begin(wish, secret, workloads)
@@ -121,9 +140,43 @@ export class Reconciler {
     this.heardAt = null
     putInForce(this.env, state)
     this.hasState = true
+    this.keepsShards = hasShards(state) || state.growth?.isAdmitted === true
     this.wantedSizes = wish.servers
+    const inForce = hasShards(state) ? wish : (wish.former ?? wish)
+    const own = workloadsOf(ofMode(listed, hasShards(state)), inForce)
+    const round = { secret, state, wish: inForce, workloads: own, isMarked: mark === 'set' }
+    this.sight = round
+    if (wish.former === undefined) {
+      // A manager that has been given a move may still be at it.
+      const mayDrop = !hasShards(state) && !hasShards(wish) && this.growth === null
+      const dropped = mayDrop && state.stage === 'serving' ? await this.dropped.next(state, listed) : null
+      return dropped ? this.take(round, dropped) : this.follow(round, async () => this.wait(null))
+    }
+    if (hasShards(state)) {
+      const left = await this.replacements.stopFormer(wish, workloads)
+      return this.follow(round, async () => this.wait(left))
+    }
+    // Other changes come first, but wait from the start of the shards until the move has ended.
+    return this.keepsShards ? this.grow(round, wish) : this.follow(round, () => this.grow(round, wish))
+  }
+
+  private async grow(round: Round, wish: Wish): Promise<number> {
+    if (this.growth === null) return this.wait('The manager is being replaced.')
+    const wanted = await this.sources.read(wish, round.state)
+    return this.take(round, await this.growth.next(round.state, wish, wanted))
+  }
+
+  private async take({ secret, state }: Round, next: Next): Promise<number> {
+    this.warnings = next.warning ? [next.warning] : []
+    if (!(await this.write(secret, state, next.state))) return this.wait(next.warning ?? next.waits)
+    for (const step of next.steps) await this.tell(step)
+    return PAUSE_MS.working
+  }
+
+  /** @param rest is called when the wish is in force */
+  private async follow(round: Round, rest: () => Promise<number>): Promise<number> {
+    const { secret, state, wish, workloads, isMarked } = round
     const wanted = await this.sources.read(wish, state)
-    this.sight = { wish, workloads, state }
     const isBound = await this.secrets.bind(wish, state, isComplete(state, workloads))
     this.notice = wanted.certificate ? lackOfNames(wish.tls, wanted.certificate) : null
     const isServing = state.stage === 'serving'
@@ -131,7 +184,7 @@ export class Reconciler {
     if (isServing && changeOfFixed(state, wish.fixed) !== null) return this.wait(this.warnings[0]!)
     const isStalled = this.isStalled(workloads)
     // A standby is founded before it is paired, and serves nobody until then.
-    const isFounded = mark === 'set' && !wish.bringsData
+    const isFounded = isMarked && !wish.bringsData
     const hasServed = state.awaitsRestore
       ? await this.isRestored(wish)
       : isFounded || hasReady(workloads, 'server')
@@ -139,7 +192,8 @@ export class Reconciler {
     const next = isServing
       ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
-    if (await this.write(secret, state, { ...next.state, isRendered: wish.revision === 0 })) {
+    const grown = wish.former && (this.growth?.grown ?? state.grown)
+    if (await this.write(secret, state, { ...next.state, isRendered: wish.revision === 0, grown })) {
       for (const step of next.steps) await this.tell(step)
       return PAUSE_MS.working
     }
@@ -154,7 +208,8 @@ export class Reconciler {
       : isBound
         ? null
         : `The Secret ${wish.binding} is yet to be made.`
-    return this.wait(this.warnings[0] ?? shrinking ?? next.waits ?? rollout ?? last)
+    const why = this.warnings[0] ?? shrinking ?? next.waits ?? rollout ?? last
+    return why === null ? rest() : this.wait(why)
   }
 
   /** One that cannot be read stops the manager, and stays as it is. */
@@ -203,14 +258,16 @@ export class Reconciler {
     }
   }
 
-  private async begin(wish: Wish, secret: Secret, { pods }: Workloads): Promise<number> {
+  private async begin(whole: Wish, secret: Secret, { pods }: Workloads): Promise<number> {
     const said = Object.entries(secret.data).filter(([key]) => key.startsWith(VOLUME_KEY))
     const volumes = new Map(
       said.map(([key, text]) => [key.slice(VOLUME_KEY.length), readFound(text, `${key} in ${secret.name}`)]),
     )
     if (volumes.size > 0) this.heardAt ??= Date.now()
-    const past = pastOf(wish, volumes, pods, Date.now() - (this.heardAt ?? Date.now()))
+    const past = pastOf(whole.former ?? whole, volumes, pods, Date.now() - (this.heardAt ?? Date.now()))
     if (typeof past === 'string') return this.wait(past)
+    const hasMoved = past.found !== null && isState(past.found) && hasShards(past.found)
+    const wish = hasMoved ? whole : (whole.former ?? whole)
     const wanted = await this.sources.read(wish, past.found)
     this.warnings = wanted.problems
     const state = past.running ?? firstState(wish, wanted, past.found)

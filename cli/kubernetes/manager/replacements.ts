@@ -68,6 +68,21 @@ export class Replacements {
   }
 
   /**
+   * After a move to shards, stops the servers and sentinels that the manifests still have. Whoever applies
+   * rendered ones would start them again, so this then returns what the user has to do.
+   */
+  async stopFormer({ former, revision }: Wish, { sets }: Workloads): Promise<string | null> {
+    if (former === undefined) return null
+    if (revision === 0) return 'The release has moved to shards. Remove cluster.growth.enabled, and prune.'
+    for (const set of sets) {
+      if (set.kind !== 'statefulset' || set.size === 0 || !(set.name in former.sizes!)) continue
+      await this.scale(set, 0)
+      await this.tell(`${set.name} is stopped, and the next upgrade removes it.`)
+    }
+    return null
+  }
+
+  /**
    * Under a full quota, a new proxy fits only when an old one has gone. Kubernetes has tried so often by then
    * that it waits for minutes. Another size, for a moment, makes it try at once.
    */

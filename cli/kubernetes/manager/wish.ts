@@ -11,6 +11,8 @@ export interface Source {
 }
 
 export interface Wish {
+  /** During a move to shards: the wish of the mode with sentinels, which holds until the switch. */
+  readonly former?: Wish
   /** Of the release's pods. */
   readonly selector: string
   /** Helm's; 0 if the manifests were only rendered. */

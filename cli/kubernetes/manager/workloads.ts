@@ -102,19 +102,39 @@ interface SetObject {
   }
 }
 
-export async function readWorkloads(
-  api: Pick<Api, 'ask'>,
-  namespace: string,
-  wish: Wish,
-): Promise<Workloads> {
+/** All that has the release's labels. */
+export interface Listed {
+  readonly sets: readonly SetObject[]
+  readonly proxies: readonly SetObject[]
+  readonly pods: readonly PodObject[]
+}
+
+export async function listWorkloads(api: Pick<Api, 'ask'>, namespace: string, wish: Wish): Promise<Listed> {
   const selector = `${wish.selector},app.kubernetes.io/component in (server,sentinel,proxy,restore)`
   const list = async <T>(group: string, kind: string): Promise<T[]> => {
     const path = `/${group}/namespaces/${namespace}/${kind}?labelSelector=${encodeURIComponent(selector)}`
     return JSON.parse(await api.ask('GET', path)).items
   }
-  const sets = await list<SetObject>('apis/apps/v1', 'statefulsets')
-  const proxies = wish.sizes ? await list<SetObject>('apis/apps/v1', 'deployments') : []
-  const all = (await list<PodObject>('api/v1', 'pods')).filter(pod => pod.status.phase !== 'Failed')
+  return {
+    sets: await list<SetObject>('apis/apps/v1', 'statefulsets'),
+    proxies: wish.sizes ? await list<SetObject>('apis/apps/v1', 'deployments') : [],
+    pods: (await list<PodObject>('api/v1', 'pods')).filter(pod => pod.status.phase !== 'Failed'),
+  }
+}
+
+export function isOfShard({ metadata }: SetObject | PodObject): boolean {
+  return 'holdfast.io/shard' in metadata.labels
+}
+
+/** Around a move to shards, the release also has servers and sentinels of the mode that is not in force. */
+export function ofMode({ sets, proxies, pods }: Listed, hasShards: boolean): Listed {
+  const isOwn = (each: SetObject | PodObject): boolean =>
+    isOfShard(each) === hasShards ||
+    /proxy|restore/.test(each.metadata.labels['app.kubernetes.io/component']!)
+  return { sets: sets.filter(isOwn), proxies, pods: pods.filter(isOwn) }
+}
+
+export function workloadsOf({ sets, proxies, pods: all }: Listed, wish: Wish): Workloads {
   const pods = all
     .filter(pod => !pod.metadata.deletionTimestamp)
     .map(podOf)

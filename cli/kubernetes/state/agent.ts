@@ -26,7 +26,7 @@ import {
 import { followState } from './follower.ts'
 import { putFile, putInForce, runPath } from './in-force.ts'
 import { lackOfMemory, maxmemoryInForce } from './memory.ts'
-import { certificateOf, changeOfFixed, type State } from './state.ts'
+import { certificateOf, changeOfFixed, hasShards, type State } from './state.ts'
 import { checkCopy, FROM_STATE, foundOnVolume, keepCopy } from './volume-copy.ts'
 
 const LOOK_EVERY_MS = 100
@@ -34,6 +34,7 @@ const RESIZE_MS = 10_000
 /** After a switch of TLS, the proxies have this long to get the replies to their last requests. */
 const OLD_CONNECTIONS_MS = 2000
 const RESTORING = 'the release serves nobody until its restore has ended'
+const MOVED = 'the release has moved to shards'
 
 type Log = (text: string) => void
 /** A `task` ends by itself. */
@@ -79,19 +80,25 @@ export class Agent {
     if (given.HOLDFAST_MEMORY_LIMIT) followResizes(env)
     subscribe(SERVING_CHANNEL, news => {
       if (this.state!.awaitsRestore) (news as ServingNews).objection = RESTORING
+      else if (this.isLeftBehind(this.state!)) (news as ServingNews).objection = MOVED
     })
     subscribe(TOKEN_CHANNEL, news => {
       ;(news as TokenNews).token = this.state!.controlToken
     })
   }
 
-  /** The arguments of a proxy that overrule the chart's. */
-  proxyArgs(): string[] {
+  /** @param given the chart's, which are pairs of a directive and its value */
+  proxyArgs(given: readonly string[]): string[] {
     const state = this.state!
-    return pairsOf({ ...this.transport(state), ...linksOf(state) }).flatMap(([name, value]) => [
-      `--${name}`,
-      value,
-    ])
+    const pairs = given.flatMap((word, at) => (at % 2 === 0 ? [[word.slice(2), given[at + 1]]] : []))
+    const moved = state.grown && { sentinels: undefined, 'primary-name': undefined, ...state.grown.proxy }
+    const all = { ...Object.fromEntries(pairs), ...moved, ...this.transport(state), ...linksOf(state) }
+    return pairsOf(all).flatMap(([name, value]) => [`--${name}`, value])
+  }
+
+  /** A proxy goes along to the shards, and keeps its values until the next upgrade. */
+  private isLeftBehind(state: State): boolean {
+    return hasShards(state) && !hasShards(this.own) && this.part !== 'proxy'
   }
 
   private obstacle(): string | null {
@@ -103,7 +110,10 @@ export class Agent {
     if (this.part === 'proxy' && state.awaitsRestore) return RESTORING
     const { fixed, memory } = own
     if (memory && maxmemoryInForce(memory, state) === null) return lackOfMemory(memory, state)
-    return changeOfFixed(state, fixed)
+    if (this.isLeftBehind(state)) return MOVED
+    if (hasShards(own) && !hasShards(state) && !state.growth?.isAdmitted)
+      return `the move to shards has not begun; see ${manager}`
+    return changeOfFixed(state, { ...fixed, 'cluster.enabled': hasShards(state) })
   }
 
   private transport(state: State): Directives {

@@ -29,6 +29,8 @@ export const VOLUME_KEY = 'volume.'
  */
 export const FORMAT = 1
 
+const SHARDED = 'cluster.enabled'
+
 const amount: Schema<number> = assumed(Number.isFinite)
 const strings = listOf(anyString)
 const byName = <Value>(schema: Schema<Value>): Schema<Readonly<Record<string, Value>>> =>
@@ -65,6 +67,18 @@ const found = record({
   /** It is there before TLS is switched on, and until it is off. */
   certificate: orNull(certificate),
 })
+
+const growth = record({
+  /** The applications are judged, so the pods of the shards may start. */
+  isAdmitted: flag,
+  /** Why it has stopped, and a digest of the wish for which that holds. */
+  refusal: optional(record({ wish: anyString, text: anyString })),
+  /** Once it is dropped: the volume claims that were made for it. */
+  claims: optional(strings),
+})
+
+/** The Service of the cluster, and the directives with which a proxy finds it. */
+const grown = record({ service: anyString, proxy: byName(anyString) })
 
 const state = record({
   ...found.fields,
@@ -110,6 +124,10 @@ const state = record({
   awaitsRestore: optional(flag),
   /** The values that rendered manifests may not leave out, because the release has them. */
   guarded: optional(strings),
+  /** A move to shards that has not ended (manager/growth.ts). */
+  growth: optional(growth),
+  /** After the move, for the pods that still have the values of the mode with sentinels. */
+  grown: optional(grown),
   /** The UIDs of pods that must be replaced. */
   outdated: strings,
   /** The nodes and zones in which pods of the release have run, the latest last. */
@@ -164,5 +182,11 @@ export function certificateOf({ certificate, standIn }: State): Certificate | nu
 export function changeOfFixed({ fixed }: Pick<State, 'fixed'>, wanted: Fixed): string | null {
   const name = Object.keys(wanted).find(each => each in fixed && fixed[each] !== wanted[each])
   if (name === undefined) return null
+  if (name === SHARDED && wanted[name]) return 'cluster.growth.enabled: a move to shards needs true here'
   return `${name}: a running release cannot change this. Set it to ${JSON.stringify(fixed[name])} again`
+}
+
+/** Takes a state, a wish, or the values of a pod. */
+export function hasShards({ fixed }: Pick<State, 'fixed'>): boolean {
+  return fixed[SHARDED] === true
 }

@@ -26,16 +26,15 @@ holdfast.io/shard: {{ quote . }}
 
 {{- /*
 The annotations of a shard's StatefulSet, as JSON; takes the root and the shard. The manager reads the number of shards
-from the first. It alone deletes a shard that the values no longer have, when that has no slots.
+from the first. It alone deletes a shard that the values no longer have: one without slots, or one of a dropped move.
 */ -}}
 {{- define "holdfast.shardAnnotations" -}}
-{{- if eq .shard "0" -}}
-{{- dict "holdfast.io/shards" (toString (int .root.Values.cluster.shards)) | toJson -}}
-{{- else if ge (atoi .shard) (include "holdfast.shardsMin" . | atoi) -}}
-{{- dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" | toJson -}}
-{{- else -}}
-{}
+{{- $own := eq .shard "0" | ternary (dict "holdfast.io/shards" (toString (int .root.Values.cluster.shards))) dict -}}
+{{- if .root.Former }}{{ $_ := set $own "holdfast.io/growth" "true" }}{{ end -}}
+{{- if or .root.Former (ge (atoi .shard) (include "holdfast.shardsMin" . | atoi)) -}}
+{{- $own = merge $own (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") -}}
 {{- end -}}
+{{- toJson $own -}}
 {{- end -}}
 
 {{- define "holdfast.firstServerSet" -}}
@@ -56,12 +55,13 @@ from the first. It alone deletes a shard that the values no longer have, when th
 {{ include "holdfast.fullname" . }}-{{ ternary "node" "server" .Values.cluster.enabled }}
 {{- end -}}
 
-{{- /* Refuses to turn a running release into the other mode. Only helm install and upgrade can look into the cluster. */ -}}
+{{- /* Refuses the other mode for a release that has yet to serve, or has lost its state. */ -}}
 {{- define "holdfast.guardMode" -}}
 {{- $isCluster := .Values.cluster.enabled -}}
 {{- $other := include "holdfast.serverSet" (dict "root" . "shard" (ternary "" "0" $isCluster)) -}}
-{{- if lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) $other -}}
-{{- include "holdfast.refuse" (printf "cluster.enabled: this release runs %s (StatefulSet %s). The other mode has other pods and volumes, so it would start empty, and it needs other clients. Install it as a second release, and copy the data" (ternary "a primary with sentinels" "a cluster" $isCluster) $other) -}}
+{{- $serves := eq (get (include "holdfast.state" . | fromJson) "stage") "serving" -}}
+{{- if and (not $serves) (lookup "apps/v1" "StatefulSet" (include "holdfast.namespaceName" .) $other) -}}
+{{- include "holdfast.refuse" (printf "cluster.enabled: this release has %s (StatefulSet %s), and does not serve yet. Wait until it does, or uninstall it" (ternary "a primary with sentinels" "a cluster" $isCluster) $other) -}}
 {{- end -}}
 {{- end -}}
 

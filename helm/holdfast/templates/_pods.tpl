@@ -13,6 +13,7 @@ affinity:
         labelSelector:
           matchLabels:
             {{- $labels | nindent 12 }}
+          {{- include "holdfast.withoutShards" . | nindent 10 }}
     {{- else }}
     preferredDuringSchedulingIgnoredDuringExecution:
       - weight: 100

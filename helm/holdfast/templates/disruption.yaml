@@ -27,4 +27,5 @@ spec:
     matchLabels:
       {{- include "holdfast.selector" $ | nindent 6 }}
       {{- include "holdfast.partLabels" . | nindent 6 }}
+    {{- with include "holdfast.withoutShards" . }}{{ nindent 4 . }}{{ end }}
 {{- end }}

@@ -1,4 +1,9 @@
-{{- $part := dict "root" . "component" "manager" }}
+{{- $part := dict "root" (.Former | default .) "component" "manager" }}
+{{- $resources := (include "holdfast.taskValues" . | fromJson).resources }}
+{{- if and .Former ($resources.limits).memory }}
+{{- /* A move to shards keeps the largest key and the waiting writes in memory, and the snapshot in a file. */}}
+{{- $_ := include "holdfast.bytes" $resources.limits.memory | add (include "holdfast.limit" .) | toString | set $resources.limits "memory" }}
+{{- end }}
 # Carries out changes, and in a cluster forms and reshards it. Serving and failovers do not depend on it.
 apiVersion: apps/v1
 kind: Deployment
@@ -28,7 +33,7 @@ spec:
         - name: manager
           command: [node, /app/kubernetes/main.js, manager]
           resources:
-            {{- toYaml (include "holdfast.taskValues" . | fromJson).resources | nindent 12 }}
+            {{- toYaml $resources | nindent 12 }}
           {{- include "holdfast.container" $part | nindent 10 }}
             - name: HOLDFAST_DOMAIN
               value: {{ include "holdfast.dataDomain" . | quote }}
@@ -44,6 +49,10 @@ spec:
             - name: HOLDFAST_ROSTER
               value: {{ include "holdfast.roster" . }}
             {{- end }}
+            {{- if .Former }}
+            - name: HOLDFAST_GROWTH
+              value: {{ include "holdfast.growth" . | quote }}
+            {{- end }}
           ports:
             - name: manager-control
               containerPort: {{ .Values.server.controlPort }}
@@ -58,8 +67,14 @@ spec:
           {{- end }}
           volumeMounts:
             {{- include "holdfast.mounts" $part | nindent 12 }}
+            {{- if .Former }}
+            - {name: tmp, mountPath: /tmp}
+            {{- end }}
       volumes:
         {{- include "holdfast.volumes" $part | nindent 8 }}
+        {{- if .Former }}
+        - {name: tmp, emptyDir: {}}
+        {{- end }}
 ---
 # For Prometheus.
 apiVersion: v1

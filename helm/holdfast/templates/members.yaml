@@ -55,6 +55,9 @@ inUse: {{ toJson $values.rbac.guarded.inUse }}
 leftOut: {{ toJson $values.rbac.guarded.leftOut }}
 evicted: {{ toJson $evicted }}
 spreads: {{ toJson $spreads }}
+{{- with .Former }}
+former: {{ include "holdfast.wish" . | fromYaml | toJson }}
+{{- end }}
 {{- end -}}
 # A pod adds the annotation holdfast.io/founded. It is in no manifest, so upgrades and Argo CD leave it alone.
 apiVersion: v1
@@ -65,7 +68,7 @@ metadata:
 {{- $active := include "holdfast.standbyOf" . }}
 data:
   wish: {{ include "holdfast.wish" . | fromYaml | toJson | quote }}
-  {{- if not .Values.cluster.enabled }}
+  {{- if or .Former (not .Values.cluster.enabled) }}
   {{- with $active }}
   standby-of: {{ quote . }}
   {{- end }}

@@ -1,4 +1,5 @@
-{{- if include "holdfast.hasProxy" . }}
+{{- /* During a move to shards the proxies stay as they are, so that no connection closes. */ -}}
+{{- with and (include "holdfast.hasProxy" .) (.Former | default .) }}
 {{- $name := include "holdfast.fullname" . }}
 {{- $proxy := .Values.proxy }}
 {{- /* Values that do not mention proxies may still say which nodes take the release's pods. */}}

@@ -70,12 +70,18 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 - {apiGroups: [""], resources: [events], verbs: [create]}
 - {apiGroups: [apps], resources: [deployments], verbs: [get], resourceNames: [{{ $name }}-manager]}
 - {apiGroups: [""], resources: [pods/eviction], verbs: [create]{{ if not (include "holdfast.hasProxy" .) }}, resourceNames: {{ include "holdfast.podNames" . }}{{ end }}}
-{{- if .Values.cluster.enabled }}
 {{- $shards := list }}
-{{- range untilStep (include "holdfast.shardsMin" . | atoi) (include "holdfast.shardsMax" . | atoi) 1 }}{{ $shards = printf "%s-shard-%d" $name . | append $shards }}{{ end }}
-# It deletes a shard that has given its slots away.
+{{- $claims := list }}
+{{- range $shard := untilStep (ternary (include "holdfast.shardsMin" . | atoi) 0 .Values.cluster.enabled) (include "holdfast.shardsMax" . | atoi) 1 }}
+{{- $shards = printf "%s-shard-%d" $name $shard | append $shards }}
+{{- range until (int $.Values.server.replicas) }}{{ $claims = printf "data-%s-shard-%d-%d" $name $shard . | append $claims }}{{ end }}
+{{- end }}
+# It deletes a shard that has given its slots away, and the shards of a move that is dropped.
 - {apiGroups: [apps], resources: [statefulsets], verbs: [delete], resourceNames: {{ toJson $shards }}}
+{{- if .Values.cluster.enabled }}
 {{ include "holdfast.rules.founder" . }}
+{{- else }}
+- {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, delete], resourceNames: {{ toJson $claims }}}
 {{- end }}
 {{- end -}}
 

@@ -195,7 +195,7 @@ spec:
 {{- if $shard }}
 ---
 {{- end }}
-{{- if and (include "holdfast.seesCluster" $) (ge (atoi $shard) (include "holdfast.shardsMin" $ | atoi)) }}
+{{- if and (include "holdfast.seesCluster" $) (include "holdfast.shardAnnotations" $shared | contains "resource-policy") }}
 # Upgrades and rollbacks obey the resource policy of the live object. An uninstallation does not look into a list.
 apiVersion: v1
 kind: List

@@ -36,6 +36,7 @@ describe.each<Values>([
   {},
   { ...MINE, 'proxy.enabled': false, tls: { enabled: true, existingSecret: 'certificate' } },
   { ...MINE, cluster: { enabled: true, existingSecret: 'bus' } },
+  { cluster: { enabled: true, growth: { enabled: true } } },
 ])('with %j', values => {
   const manifest = render(values)
   const rights = rightsOf(manifest)
@@ -56,7 +57,7 @@ describe.each<Values>([
 
   test('no right makes a pod, runs a command in one, or changes a pod template', () => {
     const named =
-      /^(patch (secrets|configmaps|pods|(statefulsets|deployments)\/scale)|create secrets|delete (pods|statefulsets))$/
+      /^(patch (secrets|configmaps|pods|(statefulsets|deployments)\/scale)|create secrets|delete (pods|statefulsets|persistentvolumeclaims))$/
     const unnamed = /^(create (events|pods\/eviction)|watch endpointslices|list (?!secrets|configmaps)\w+)$/
     const isHarmless = ({ verb, resource, names }: Right): boolean =>
       unnamed.test(`${verb} ${resource}`) ||
@@ -71,6 +72,13 @@ test('a sentinel may change nothing, a proxy only evicts, and a node of a cluste
   expect(changesOf(manifest, 'holdfast-sentinel')).toEqual([])
   expect(changesOf(manifest, 'holdfast-proxy')).toEqual(['create pods/eviction'])
   expect(changesOf(render({ 'cluster.enabled': true }), 'holdfast-shard-0')).toEqual(['patch secrets'])
+})
+
+test('the manager may delete only the claims of shards, and only while the release has none', () => {
+  const claimsOf = (values: Values) =>
+    rightsOf(render(values)).filter(({ verb, resource }) => verb === 'delete' && /claims/.test(resource))
+  expect(claimsOf({})[0].names.filter(name => !name.startsWith('data-holdfast-shard-'))).toEqual([])
+  expect(claimsOf({ 'cluster.enabled': true })).toEqual([])
 })
 
 test.each<[Values, string[]]>([

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { beforeEach, expect, test } from 'vitest'
 import { FORMAT } from '../../../cli/kubernetes/state/state.ts'
-import { managed } from '../../support/kubernetes/manager.ts'
+import { managed, wishIn } from '../../support/kubernetes/manager.ts'
 import {
   binding,
   find,
@@ -72,13 +72,22 @@ test('an upgrade does not take the majority from a running sync set', async () =
   expect(find(await upgrade(4), 'StatefulSet', 'holdfast').spec).toMatchObject({ replicas: 4 })
 })
 
-test.each([
-  [false, 'a primary with sentinels'],
-  [true, 'a cluster'],
-])('a release with cluster.enabled=%s cannot change its mode', async (isCluster, runs) => {
-  await install({ 'cluster.enabled': isCluster })
-  const upgrade = api.render({ 'cluster.enabled': !isCluster })
-  await expect(upgrade).rejects.toThrow(`cluster.enabled: this release runs ${runs} (`)
+test('a cluster cannot go back to sentinels', async () => {
+  await install({ 'cluster.enabled': true })
+  await expect(api.render()).rejects.toThrow('cluster.enabled: a running release cannot change this')
+})
+
+test('a move to shards changes no pod that runs, and takes away none of its objects', async () => {
+  await install({})
+  const [before, during] = [await api.render(), await api.render({ 'cluster.enabled': true })]
+  for (const { kind, metadata, spec, data } of before.filter(({ kind }) => kind !== 'Pod')) {
+    const kept = find(during, kind, metadata.name)
+    if (/-(manager|binding|members)$/.test(metadata.name) || kind === 'NetworkPolicy') continue
+    expect([kept.spec, kept.data], metadata.name).toEqual([spec, data])
+  }
+  expect(wishIn(during).former).toEqual(wishIn(before))
+  const { annotations } = find(during, 'StatefulSet', 'holdfast-shard-0').metadata
+  expect(annotations).toMatchObject({ 'helm.sh/resource-policy': 'keep' })
 })
 
 test.each([

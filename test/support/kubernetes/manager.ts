@@ -1,6 +1,6 @@
 /*
  * The manager's decisions, applied to the objects of a release named `holdfast` whose pods are always ready.
- * Nothing is started, so a rotation of the password, which talks to the processes, is left out.
+ * Nothing is started, so a rotation of the password and a move to shards are left out.
  */
 import { bindingOf } from '../../../cli/kubernetes/manager/binding.ts'
 import { firstState, pastOf } from '../../../cli/kubernetes/manager/first-state.ts'
@@ -82,7 +82,7 @@ export class Manager {
     const wish = wishIn(objects)
     this.said = []
     if (wish === null) return objects
-    await this.follow(wish, objects)
+    await this.follow(wish.former ?? wish, objects)
     this.volume = stateIn(objects)
     return objects
   }

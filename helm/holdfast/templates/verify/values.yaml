@@ -15,11 +15,12 @@ Kubernetes defines, an empty key removes a field; they get their defaults only w
 {{- /* Helm renders this file first, so the other templates have all values, and none stumbles over a refused one. */ -}}
 {{- include "holdfast.fill" (dict "values" .Values "defaults" (.Files.Get "defaults.json" | fromJson)) -}}
 {{- include "holdfast.noteGuarded" . -}}
+{{- include "holdfast.noteFormer" . -}}
 {{- include "holdfast.guardMode" . -}}
 {{- include "holdfast.guardState" . -}}
 {{- include "holdfast.guardLeftOut" . -}}
 {{- include "holdfast.guardCache" . -}}
 {{- include "holdfast.guardName" . -}}
-{{- include "holdfast.guardFixed" . -}}
+{{- include "holdfast.guardFixed" (ternary .Former . (not (dig "fixed" "cluster.enabled" true (include "holdfast.state" . | fromJson))) | default .) -}}
 {{- include "holdfast.guardMemory" . -}}
 {{- $_ := include "holdfast.quorumWrites" . -}}
