@@ -23,6 +23,7 @@ export function addInit(program: Command): void {
     .option('--zones <x,y,z>', 'the zone of each host, so that writes need not wait for the disks', collect)
     .option('-o, --output <directory>', 'where to write', 'holdfast-hosts')
     .option('--shards <number>', 'a cluster with three servers a shard, instead of sentinels', wholeNumber)
+    .option('--grow-from <directory>', 'with --shards: move the deployment that init has written there')
     .option('--tls', 'TLS on all ports, with certificates of a new CA; needs openssl')
     .option(
       '-p, --port <port>',
@@ -51,7 +52,7 @@ export function addInit(program: Command): void {
     .addOption(new Option('--new-ca', 'with --renew: also a new CA').conflicts(['finish', 'standbyOf']))
     .option('--finish', 'with --renew: end the old CA, when all hosts and clients have the new one')
     .option('--force', 'replace configuration files and units that differ; secrets stay')
-    .option('--drop', 'with --force: also if they lose TLS, backups, users or limits')
+    .option('--drop', 'with --force or --grow-from: also if they lose TLS, backups, users or limits')
     .action((flags: InitFlags) =>
       run(async () => {
         const password = flags.password ?? (shell().env.HOLDFAST_PASSWORD || undefined)

@@ -9,6 +9,7 @@ import { hazardsOf, refuseHazards } from '../jobs/settings/hazards.ts'
 import { firstMembers } from './cache.ts'
 import { addCertificates, CA_FILE } from './certificates.ts'
 import { configurationOf } from './configuration.ts'
+import { GROWER, GROWN, inheritSecrets, putGrowth, readFormer } from './growth.ts'
 import { type LastRun, lastRunIn, noteHosts } from './last-run.ts'
 import { nextSteps } from './next-steps.ts'
 import { Output } from './output.ts'
@@ -35,13 +36,15 @@ export function init(given: InitFlags): string[] {
   const isAnew = changesKind(last, given)
   // A cluster keeps its proxies, and opens no further port unasked.
   const proxyPort = given.proxyPort ?? (given.shards === undefined ? undefined : last.proxyPort)
-  const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true }
+  const grown = readFormer(given)
+  const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true, ...grown?.flags }
   const nodes = changeOfNodes(output, last, planOf(flags))
   const plan = { ...planOf(flags, nodes?.to.flat()), links: linksOf(flags, last) }
-  const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER].includes(host))
+  const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER, GROWER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
   const wishes = wishesOf(flags, plan)
   const active = shareSecrets(output, plan, flags)
+  if (grown && !last.text) inheritSecrets(output, plan, grown)
   // The ports of a process that comes or goes are no change of settings.
   const lasting =
     nodes !== undefined || (plan.shards > 0 && last.proxyPort === 0)
@@ -66,6 +69,8 @@ export function init(given: InitFlags): string[] {
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   output.put(UPDATER, fromUtf8(updaterOf(plan)), true)
   const expiry = plan.tls ? addCertificates(output, plan.hosts) : undefined
+  // The line of the move stays valid for later changes.
+  const moving = grown && output.read(GROWN) === undefined ? putGrowth(output, plan, grown, flags) : null
   const after = configurationIn(output, plan, lasting)
   const replaced = describeReplacement(before, after, flags.drop === true)
   const now = serverIn(output, plan.hosts)
@@ -93,7 +98,7 @@ export function init(given: InitFlags): string[] {
       : []),
     '',
     ...describeUpdate(plan, output, topics, now),
-    ...nextSteps(plan, origin, output, active, first !== null),
+    ...(moving ?? nextSteps(plan, origin, output, active, first !== null)),
   ]
 }
 
@@ -106,14 +111,15 @@ function changesKind({ files = [] }: LastRun, { force, output, shards }: InitFla
   if (files.length === 0 || hadSentinels === (shards === undefined)) return false
   if (force) return true
   const rest = hadSentinels
-    ? 'servers and sentinels. Name another directory with --output; docs/to-shards.md moves the data.'
+    ? `servers and sentinels. To move them to shards, add --grow-from ${output}, and name another --output.`
     : 'a cluster. Repeat --shards, or name another directory with --output.'
   throw new Mistake(`Nothing was written, because ${output} has the files of ${rest}`)
 }
 
 /** Running hosts may be of a release that takes no encrypted links, so only a new deployment gets them. */
-function linksOf({ set = [], standbyOf, tls }: InitFlags, last: LastRun): string | undefined {
-  const model = last.text || (standbyOf && lastRunIn(new Output(standbyOf, false)).text)
+function linksOf({ set = [], standbyOf, growFrom, tls }: InitFlags, last: LastRun): string | undefined {
+  const other = standbyOf ?? growFrom
+  const model = last.text || (other && lastRunIn(new Output(other, false)).text)
   const usual = model || (tls ? '' : 'encrypt-links yes')
   return [...[usual, ...set].join('\n').matchAll(/^encrypt-links[ =]+(\w+)/gim)].at(-1)?.[1]
 }

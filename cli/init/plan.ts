@@ -40,6 +40,7 @@ export interface InitFlags {
   readonly quorumWrites?: string
   readonly cache?: boolean
   readonly standbyOf?: string
+  readonly growFrom?: string
   readonly maxmemory?: string
   readonly set?: readonly string[]
   readonly program?: string

@@ -28,7 +28,7 @@ export type Secrets = (name: keyof typeof FORMS) => string
 export function secretsIn(
   output: Output,
   { services }: Plan,
-  { password, standbyOf }: InitFlags,
+  { password, standbyOf, growFrom }: InitFlags,
   earlierId: string | undefined,
 ): Secrets {
   const earlier = services
@@ -50,11 +50,9 @@ export function secretsIn(
     }
     const secret = output.keep(file, make).replace(/[\r\n]+$/, '')
     if (!form.test(secret)) throw new Mistake(`${output.path(file)} must hold ${wanted}.`)
-    const isOfOtherSite = standbyOf !== undefined && (name === 'password' || name === 'node-secret')
+    const isCopy = (standbyOf ?? growFrom) !== undefined && (name === 'password' || name === 'node-secret')
     const isMeant =
-      isOfOtherSite ||
-      secret === given ||
-      (earlier && output.read(earlier)!.includes(` ${quoteIfNeeded(secret)}\n`))
+      isCopy || secret === given || (earlier && output.read(earlier)!.includes(` ${quoteIfNeeded(secret)}\n`))
     if (!isMeant && (COPIED.test(secret) || (name !== 'password' && lookalikeIn(secret))))
       throw new Mistake(
         `${output.path(file)} must hold only the secret: no directive, quotes, or spaces around it.`,

@@ -43,11 +43,16 @@ export function shareSecrets(output: Output, plan: Plan, flags: InitFlags): stri
     throw new Mistake(`Both sites need the same name for the primary: add --name ${name}.`)
   const twin = plan.hosts.find(host => hosts.includes(host) && Number(port) === sentinel.port)
   if (twin !== undefined) throw new Mistake(`${twin} is a host of the other site.`)
-  for (const file of [...LOGINS, ...(plan.tls ? [CA_FILE] : [])]) copy(file, other, output)
-  if (other.read(ROTATION_FILE)) copy(ROTATION_FILE, other, output)
-  // The user's own CA comes without its key.
-  for (const file of [CA_KEY_FILE, BRIDGE_FILE]) if (plan.tls && other.read(file)) copy(file, other, output)
+  copySecrets(other, output, plan.tls)
   return hosts.map(host => addressText({ host, port: Number(port) })).join()
+}
+
+/** Those with which the processes of two directories log in to each other. */
+export function copySecrets(from: Output, to: Output, tls: boolean): void {
+  for (const file of [...LOGINS, ...(tls ? [CA_FILE] : [])]) copy(file, from, to)
+  // The user's own CA comes without its key.
+  for (const file of [ROTATION_FILE, ...(tls ? [CA_KEY_FILE, BRIDGE_FILE] : [])])
+    if (from.read(file)) copy(file, from, to)
 }
 
 function copy(file: string, from: Output, to: Output): void {
@@ -55,5 +60,5 @@ function copy(file: string, from: Output, to: Output): void {
   if (text === undefined) throw new Mistake(`${from.path(file)} is missing.`)
   // A renewal changes the CA's certificate, but not its key.
   if (to.keep(file, () => text) !== text && file !== CA_FILE)
-    throw new Mistake(`${to.path(file)} differs from ${from.path(file)}, and both sites need the same.`)
+    throw new Mistake(`${to.path(file)} differs from ${from.path(file)}, and both need the same.`)
 }

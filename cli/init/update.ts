@@ -18,7 +18,7 @@ export const UPDATER = 'update.sh'
 /** These follow from the hosts and the secrets, which have their own steps. */
 const OF_MEMBERS = /^(sentinel|replicaof|deployment-id|cache-first|requirepass|masterauth|user holdfast-node)/
 
-function namesIn(text = ''): string[] {
+export function namesIn(text = ''): string[] {
   return text.match(/^[a-z][\w-]*/gm) ?? []
 }
 

@@ -1,16 +1,6 @@
 /* Hosts at 127.0.0.n that run the files of `holdfast init`, and an operator who pastes what it prints. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
@@ -92,20 +82,6 @@ export class LoopbackHosts {
     for (const n of hosts) {
       this.install(n)
       this.start(n)
-    }
-  }
-
-  /** The nodes that `init --shards` has written to that directory, without their proxies. */
-  launchNodes(output: string): void {
-    for (const file of globSync(`${output}/*/redis-*.conf`, { cwd: this.directory })) {
-      const home = this.path(file.replaceAll('/', '-'))
-      mkdirSync(home)
-      const log = openSync(`${home}.log`, 'a')
-      const child = spawn(node, [this.main, 'server', this.path(file)], {
-        cwd: home,
-        stdio: ['ignore', log, log],
-      })
-      this.running.set(file, child)
     }
   }
 

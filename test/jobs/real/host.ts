@@ -202,6 +202,7 @@ export class RealHost implements Host {
       services.map(name => this.byName.getOrInsertComputed(name, () => new RealUnit(this, name))),
     )
     if (verb === 'is-active') return units.some(unit => unit.isRunning) ? 0 : 3
+    if (verb === 'disable') return Promise.all(units.map(unit => this.disable(unit))).then(() => 0)
     if (verb === 'stop' || verb === 'restart')
       for (const unit of units.toReversed()) await unit.stop('SIGTERM')
     if (verb === 'start' || verb === 'restart' || words.includes('--now'))

@@ -45,7 +45,7 @@ test('a change whose files were reverted is forgotten', () => {
 })
 
 test.each([
-  [{}, { shards: 3 }, 'files of servers and sentinels. Name another directory with --output'],
+  [{}, { shards: 3 }, 'files of servers and sentinels. To move them to shards, add --grow-from'],
   [{ shards: 3 }, {}, 'files of a cluster. Repeat --shards'],
 ])('only --force changes the kind of deployment, and that is a new one: %j', (first, second, why) => {
   const run = (hosts: string, flags: object) => () => init({ hosts: [hosts], output, ...flags })

@@ -63,6 +63,24 @@ test('only a new deployment without certificates gets encrypt-links, and later r
   expect(values()).toEqual(['accept'])
 })
 
+test('a cluster for a move keeps the logins and the URL, and lacks no setting', () => {
+  const set = ['backup-to /mnt/b']
+  run({ set, proxyPort: 7777 })
+  const grow = (flags = {}) => run({ output: path('new'), growFrom: output, shards: 3, set, ...flags })
+  expect(() => grow({ set: [] })).toThrow('would lack backup-to')
+  expect(() => grow({ hosts: ['a,b,d'] })).toThrow('must include c')
+  expect(() => grow({ port: 6378 })).toThrow('port 6379 is in use')
+  expect(() => grow({ tls: true })).toThrow('The URL stays')
+  expect(grow({ set: [...set, 'pipeline-order release'] })).toContain('grow.sh')
+  for (const name of ['password', 'node-secret', 'control-token'])
+    expect(read(`new/secrets/${name}`)).toBe(read(`secrets/${name}`))
+  expect(read('new/a/proxy.conf')).toMatch(/^port 7777$.*^shards a:7001 /ms)
+  expect(read('new/grow.sh')).toContain(
+    'adopt a:26379,b:26379,c:26379 a:7001,b:7001,c:7001 --pipeline-order release',
+  )
+  for (const script of names('new/{grow,*/move}.sh')) expect(exec('sh', '-n', script).status).toBe(0)
+})
+
 test('each server gets the zone of its host', () => {
   expect(run()).toContain('--zones x,y,z')
   expect(() => run({ zones: ['x,y'] })).toThrow('2 zones for 3 hosts')
