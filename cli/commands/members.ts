@@ -48,6 +48,16 @@ export function addMembers(program: Command): void {
     NAMES,
   )
   change('resume', 'end the draining').argument('<members...>', NAMES)
+  const relocate = members
+    .command('relocate')
+    .description('tell the servers and sentinels the new addresses, after all servers have moved')
+    .argument('[sentinels]', 'the target: one or more sentinels')
+    .requiredOption('--servers <addresses>', 'host:port of each server, with commas, as the others reach it')
+    .option('--primary <address>', 'the server whose data counts (default: the one with the latest)')
+    .action((target, flags) =>
+      run(async () => (await import('../jobs/failover/relocate.ts')).relocate(target, flags)),
+    )
+  addJobFlags(relocate)
   for (const command of members.commands) addTargetFlags(command)
 }
 

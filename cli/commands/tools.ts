@@ -20,16 +20,13 @@ export function addTools(program: Command): void {
     addVerify,
     addFailover,
     addDrill,
-    addRelocate,
     addSettings,
     addQuorumWrites,
-    addBackup,
     addBackups,
     addRestore,
     addImport,
     addCli,
     addCheck,
-    addFileChecks,
   ]
   for (const add of tools) add(program)
 }
@@ -124,18 +121,6 @@ function addDrill(program: Command): void {
   addTargetFlags(command)
 }
 
-function addRelocate(program: Command): void {
-  const summary = 'tell the servers and sentinels the new addresses, after all servers have moved'
-  const command = tool(program, 'relocate', summary, '0 there is a primary again, 1 otherwise')
-    .argument('[sentinels]', 'the target: one or more sentinels')
-    .requiredOption('--servers <addresses>', 'host:port of each server, with commas, as the others reach it')
-    .option('--primary <address>', 'the server whose data counts (default: the one with the latest)')
-    .action((target, flags) =>
-      run(async () => (await import('../jobs/failover/relocate.ts')).relocate(target, flags)),
-    )
-  addTargetFlags(addJobFlags(command))
-}
-
 function addQuorumWrites(program: Command): void {
   const summary = 'switch quorum writes on or off while the deployment serves'
   const codes = '0 done, 2 done but not saved on every server, 1 otherwise'
@@ -146,22 +131,6 @@ function addQuorumWrites(program: Command): void {
       run(async () => (await import('../jobs/failover/switch-mode.ts')).quorumWrites(mode, target, flags)),
     )
   addTargetFlags(addJobFlags(command))
-}
-
-function addBackup(program: Command): void {
-  const summary = 'save a snapshot of a running server, or of each shard of a cluster, as an RDB file'
-  const command = tool(program, 'backup', summary, '0 the file is complete and on disk, 1 otherwise')
-    .argument('<file>', 'the file to write; - for stdout')
-    .argument('[target]', 'a server, sentinels for their primary, or a node of a cluster')
-    .option('--replica', 'take it from a replica')
-    .option('--one-shard', 'of a cluster, save only the shard of the node that is named')
-    .option('--uncommitted', 'with quorum writes, include writes that no majority has confirmed')
-    .option('-f, --force', 'overwrite the file if it exists')
-    .option('-q, --quiet', 'print only errors')
-    .action((file, target, flags) =>
-      run(async () => (await import('../jobs/backups/backup.ts')).backup(file, target, flags)),
-    )
-  addTargetFlags(command)
 }
 
 function addRestore(program: Command): void {
@@ -224,12 +193,14 @@ function addCli(program: Command): void {
 }
 
 function addCheck(program: Command): void {
-  const summary = 'tell before a migration what would not come over; changes nothing'
+  const summary = 'find damage in a file, or what would not come over in a migration'
+  const repair = (flag: string, text: string, ...others: string[]): Option =>
+    new Option(flag, `of an append only file: ${text}`).conflicts(['shards', 'json', ...others])
   const command = tool(
     program,
     'check',
     summary,
-    '0 everything comes over, 2 not everything, 1 no check was made',
+    '0 nothing was found or it is repaired, 2 something was found, 1 no check or repair was made',
   )
     .argument(
       '[source]',
@@ -240,24 +211,14 @@ function addCheck(program: Command): void {
     .option('--shards', 'instead, watch the requests, and name those that the URL of shards would refuse')
     .option('--for <time>', 'how long --shards watches, unless Ctrl-C ends it (default: 60s)', seconds)
     .option('--cross-shard-writes', 'with --shards: accept what that directive of the proxy allows')
+    .addOption(repair('--fix', 'cut off a damaged end, after asking'))
+    .addOption(repair('--accept-edits', 'renew the checksums after you have changed it', 'fix'))
+    .addOption(
+      repair('--truncate-to-timestamp <time>', 'cut off what came later', 'fix', 'acceptEdits').argParser(
+        unixSeconds,
+      ),
+    )
     .option('--json', 'print JSON')
     .action((source, flags) => run(async () => (await import('../jobs/check/check.ts')).check(source, flags)))
   addTargetFlags(command)
-}
-
-function addFileChecks(program: Command): void {
-  tool(program, 'check-rdb', 'check an RDB file, and count what it holds', '0 valid, 1 otherwise')
-    .argument('<file>', 'the RDB file, plain or in gzip; - for stdin')
-    .action(file => run(async () => (await import('../jobs/check/check-rdb.ts')).checkRdb(file)))
-  const until = new Option('--truncate-to-timestamp <time>', 'cut off what was written after this moment')
-  tool(program, 'check-aof', 'check an append only file, or repair it', '0 valid or repaired, 1 otherwise')
-    .argument('<path>', 'a manifest, its directory, or a single file')
-    .option('--fix', 'cut off a damaged end, after asking')
-    .addOption(
-      new Option('--accept-edits', 'renew the checksums of a file that you have changed').conflicts('fix'),
-    )
-    .addOption(until.argParser(unixSeconds).conflicts(['fix', 'acceptEdits']))
-    .action((path, flags) =>
-      run(async () => (await import('../jobs/check/check-aof.ts')).checkAof(path, flags)),
-    )
 }

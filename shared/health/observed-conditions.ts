@@ -31,7 +31,7 @@ export const OF_A_DEPLOYMENT = {
   ),
   'primary-is-replica': stop(
     'The primary is a replica',
-    'If no failover follows, run "holdfast relocate".',
+    'If no failover follows, run "holdfast members relocate".',
     'HoldfastNoPrimary',
   ),
   'two-primaries': critical(

@@ -28,11 +28,11 @@ export function atSentinel(command: string, { host, port, masterName }: Watcher)
   return `holdfast ${command} ${/^[\w.:%-]+$/.test(host) ? hostAndPort(host, port) : port}${name}`
 }
 
-export const RELOCATE = 'relocate --servers <their addresses>'
+export const RELOCATE = 'members relocate --servers <their addresses>'
 
 /** For sentinels that name a replica, and do not know its primary. */
 export function relocateTo(primary: string, known: readonly string[]): string {
-  return `relocate --servers ${[primary, ...known].join(',')}`
+  return `members relocate --servers ${[primary, ...known].join(',')}`
 }
 
 /** Begins the error of a CONFIG SET quorum-writes whose outcome is unknown. */

@@ -99,7 +99,7 @@ async function start(maker: Maker, files: Record<string, Bytes>, args: string[])
     .at(-1)?.[1]
     ?.replace(/rdb\.c:\d+/, 'rdb.c')
     .replace(/offset \d+,/, 'offset')
-    .replace('./redis-check-aof', 'holdfast check-aof')
+    .replace('./redis-check-aof', 'holdfast check')
   return [server.exitCode, said]
 }
 

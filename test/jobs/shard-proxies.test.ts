@@ -102,7 +102,7 @@ test('the tools find a cluster at its URL while a shard is down', { tags: 'relea
   ])
   expect(logins).toEqual(['OK', expect.arrayContaining(['standalone'])])
   expect(await tool('status URL')).toMatch(new RegExp(`The primary ${lost.address} .*exit 2$`, 's'))
-  expect(await tool(`backup ${bed.directory}/all.rdb URL`)).toContain(lost.address)
+  expect(await tool(`backups save ${bed.directory}/all.rdb URL`)).toContain(lost.address)
 })
 
 test('a shard that is removed waits for a proxy that has lost it with a write in flight', {

@@ -33,10 +33,8 @@ const WITH_TARGET = [
   'verify',
   'failover',
   'drill',
-  'relocate',
   'rotate-password',
   'quorum-writes',
-  'backup',
   'backups',
   'restore',
 ]

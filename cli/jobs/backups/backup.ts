@@ -1,5 +1,5 @@
 /**
- * `holdfast backup`: asks a server for a snapshot as a replica would, and stores it as an RDB file. The
+ * `holdfast backups save`: asks a server for a snapshot as a replica would, and stores it as an RDB file. The
  * checksum is verified without parsing the values, so a backup also holds types that Holdfast lacks. A
  * cluster gives one file for each shard, and a list of them (`cluster-backup.ts`).
  */
@@ -32,7 +32,8 @@ interface BackupFlags extends TargetFlags {
 }
 
 export async function backup(path: string, argument: string | undefined, flags: BackupFlags): Promise<void> {
-  if (path.includes('://')) throw new Mistake('The file comes first: "holdfast backup <file> [target]".')
+  if (path.includes('://'))
+    throw new Mistake('The file comes first: "holdfast backups save <file> [target]".')
   const target = readTarget(argument, flags, 'server')
   const toStdout = path === '-'
   if (toStdout && shell().stdout.isTTY) throw new Mistake('A backup is binary; redirect it, or name a file.')

@@ -1,6 +1,6 @@
 /**
- * `holdfast check`: what of a server, a deployment or a file would not come over to Holdfast. The answers
- * come from the server's own tables and readers.
+ * `holdfast check`: what of a server, a deployment or a file is damaged, or would not come over to Holdfast.
+ * The answers come from the server's own tables and readers.
  */
 import { statSync } from 'node:fs'
 import { plainText, saysNothing, unreadableText } from '../../../shared/config/edited-text.ts'
@@ -16,9 +16,10 @@ import { checkConfigFile, checkUserFile } from './configuration.ts'
 import { beginsWithRdb, checkDataFile, checkManifest } from './data-files.ts'
 import { Findings } from './findings.ts'
 import { checkLive } from './live.ts'
+import { type RepairFlags, repair, repairWords } from './repair.ts'
 import { checkForShards, type WatchFlags } from './shards/watch.ts'
 
-interface CheckFlags extends TargetFlags, WatchFlags {
+interface CheckFlags extends TargetFlags, WatchFlags, RepairFlags {
   readonly shards?: boolean
   readonly keys: boolean
   readonly json?: boolean
@@ -29,7 +30,12 @@ const TEXT_MAX = 64 * 1024 * 1024
 /** The beginning of an append only file, also after an editor has saved it. */
 const COMMANDS = /^(\xef\xbb\xbf)?(#[A-Z][^ \n]*:[^\n]*\n)*\*\d+\r?\n\$/
 
-export async function check(source: string | undefined, flags: CheckFlags): Promise<number> {
+export async function check(source: string | undefined, flags: CheckFlags): Promise<number | undefined> {
+  const words = repairWords(flags)
+  if (words.length > 0) {
+    if (source === undefined) throw new Mistake(`${words[0]} needs an append only file, or its directory.`)
+    return repair(source, words)
+  }
   const findings = new Findings()
   if (!flags.shards && (flags.for !== undefined || flags.crossShardWrites))
     throw new Mistake('--for and --cross-shard-writes need --shards.')
@@ -71,8 +77,7 @@ async function checkFile(path: string, findings: Findings): Promise<void> {
   using file = await openInput(path)
   if (isList(file)) {
     using backup = new ClusterBackup(file)
-    for (const part of backup.parts) await checkDataFile(part.file, findings)
-    return
+    return await checkDataFile(backup, findings)
   }
   const start = file.read(0).latin1Slice()
   if (beginsWithRdb(file) || COMMANDS.test(start) || path.endsWith('.aof')) {

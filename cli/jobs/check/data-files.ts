@@ -1,10 +1,13 @@
 /** Checks RDB files and append only files. Nothing is kept in memory, and no command is run. */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { SummedDirectory } from '../../../server/io/summed-directory.ts'
 import { AofError } from '../../../server/persistence/aof/aof-error.ts'
 import { MAGICS } from '../../../server/persistence/aof/aof-loader.ts'
 import { AofReader } from '../../../server/persistence/aof/aof-reader.ts'
+import type { ExpectedSum } from '../../../server/persistence/aof/checksums.ts'
 import { ManifestError, parseManifest, partsOf } from '../../../server/persistence/aof/manifest.ts'
+import { PartCheck, WrongSum } from '../../../server/persistence/aof/part-check.ts'
 import { storedForm } from '../../../server/search/stored.ts'
 import { textsOf } from '../../../server/search/words.ts'
 import { lowerCase, upperCase } from '../../../shared/bytes/ascii.ts'
@@ -14,7 +17,8 @@ import type { CommandTable } from '../../../shared/command/table.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { orCannot, sentence } from '../../core/errors/failure.ts'
 import { Mistake } from '../../core/errors/mistake.ts'
-import { damageText, keyText, OpenFile, readRdb, writerOf } from '../../core/files/rdb-file.ts'
+import { ClusterBackup, readSnapshots, type Snapshots } from '../../core/files/cluster-backup.ts'
+import { type Contents, damageText, keyText, OpenFile, writerOf } from '../../core/files/rdb-file.ts'
 import { shell } from '../../core/io/ports.ts'
 import { count } from '../../core/output/output.ts'
 import { withProgress } from '../../core/output/progress.ts'
@@ -24,14 +28,19 @@ import { checkIndex } from './indexes.ts'
 
 /** A damaged file can name any number of commands. */
 const NAMES_MAX = 500
+const REPAIRS = '--fix cuts the damage off, and --accept-edits takes a change that you have made.'
 const CREATES_INDEX = /^_?FT\.(CREATE|_CREATEIFNX)$/i
 
 export async function checkManifest(path: string, findings: Findings): Promise<void> {
   try {
+    // First, because a server that runs makes the parts longer.
+    const summed = orCannot(`read the checksums of ${path}`, () => new SummedDirectory(path))
     const manifest = parseManifest(orCannot(`read ${path}`, () => readFileSync(path, 'latin1')))
+    const omission = summed.omissionIn(manifest)
+    if (omission !== null) findings.add('blocker', 'data', path, `${path} is damaged: ${omission}.`)
     for (const part of partsOf(manifest)) {
       using file = new OpenFile(join(dirname(path), readable(part.name)))
-      await checkDataFile(file, findings)
+      await checkDataFile(file, findings, summed.of(file.path))
     }
   } catch (error) {
     throw error instanceof ManifestError ? new Mistake(sentence(`${path}: ${error.message}`)) : error
@@ -43,36 +52,68 @@ export function beginsWithRdb(file: OpenFile): boolean {
 }
 
 /** RDB data, commands, or the one followed by the other. */
-export async function checkDataFile(file: OpenFile, findings: Findings): Promise<void> {
+export async function checkDataFile(
+  file: Snapshots,
+  findings: Findings,
+  sums: readonly ExpectedSum[] = [],
+): Promise<void> {
   const progress = { label: 'Reading', total: file.size, quiet: !shell().stderr.isTTY }
   await withProgress(progress, async advance => {
+    if (file instanceof ClusterBackup) return void (await checkRdbData(file, advance, findings))
     const end = beginsWithRdb(file) ? await checkRdbData(file, advance, findings) : 0
-    if (end < file.size || end === 0) checkCommands(file, end, advance, findings)
+    if (end === null || (end === file.size && end > 0 && sums.length === 0)) return
+    checkCommands(file, end, new PartCheck(sums), advance, findings)
   })
 }
 
-/** Returns where to go on reading. */
-async function checkRdbData(file: OpenFile, advance: (done: number) => void, findings: Findings) {
+/** Returns where to go on reading; null after damage. */
+async function checkRdbData(
+  file: Snapshots,
+  advance: (done: number) => void,
+  findings: Findings,
+): Promise<number | null> {
   const { path } = file
-  const contents = await readRdb(file, advance)
+  const contents = await readSnapshots(file, advance)
   const { version, keys, damage } = contents
   const form = version === 0 ? 'RDB data' : `RDB version ${version} of ${writerOf(contents)}`
-  findings.checked.push(`${path}: ${form}, ${count(keys, 'key')} that Holdfast can store`)
+  const parts = file instanceof ClusterBackup ? ` in ${count(file.parts.length, 'part')}` : ''
+  const details = damage === null ? `; ${describe(contents).join('; ')}` : ''
+  findings.checked.push(`${path}: ${form}${parts}, ${count(keys, 'key')} that Holdfast can store${details}`)
   findings.addUnsupported(path, contents.unsupported)
   for (const what of contents.ignored) findings.add('note', 'module', path, `Holdfast skips ${what}.`)
   for (const { kind, name, value } of contents.metadata)
     if (kind === 'index') checkIndex(name, value, path, findings)
   if (damage === null) return contents.length
   findings.add('blocker', damage.fault === 'version' ? 'version' : 'data', path, damageText(path, contents))
-  return file.size
+  return null
 }
 
-function checkCommands(file: OpenFile, from: number, advance: (done: number) => void, findings: Findings) {
+function describe({ aux, expiring, expired, byType, byDb, libraries, hasChecksum }: Contents): string[] {
+  const written = new Date(Number(aux.get('ctime')) * 1000)
+  const when = Number.isNaN(written.getTime())
+    ? ''
+    : `written at ${written.toISOString().replace('.000', '')}; `
+  return [
+    `${when}${hasChecksum ? 'its checksum is right' : 'it has no checksum at its end'}`,
+    `${expiring} with an expiry, ${expired} already expired`,
+    ...[...byDb].map(([db, n]) => `database ${db}: ${count(n, 'key')}`),
+    ...[...byType].sort().map(([name, n]) => `${name}: ${count(n, 'key')}`),
+    count(libraries.length, 'function library', 'function libraries'),
+  ]
+}
+
+function checkCommands(
+  file: OpenFile,
+  from: number,
+  sums: PartCheck,
+  advance: (done: number) => void,
+  findings: Findings,
+): void {
   const { path } = file
   const commands = commandsOf('server')
   const lacking = new Map<string, { uses: number; example: string }>()
   let total = 0
-  const end = eachCommand(file, from, advance, args => {
+  const end = eachCommand(file, from, sums, advance, args => {
     total++
     if (args.argc > 2 && CREATES_INDEX.test(args.text(0, 32)))
       checkIndex(args.text(1), storedForm([textsOf(args, 2)]), path, findings)
@@ -83,12 +124,12 @@ function checkCommands(file: OpenFile, from: number, advance: (done: number) => 
     lacking.set(name, found)
     found.uses++
   })
-  findings.checked.push(`${path}: ${count(total, 'command')}`)
+  if (from < file.size || from === 0) findings.checked.push(`${path}: ${count(total, 'command')}`)
   for (const [name, { uses, example }] of lacking) {
     findings.add('blocker', 'command', path, `Holdfast lacks ${name}, used ${count(uses, 'time')}${example}.`)
   }
   if (end instanceof AofError) {
-    const remedy = end.remedy === null ? '' : ` ${end.remedy}.`
+    const remedy = end instanceof WrongSum ? ` ${REPAIRS}` : end.remedy === null ? '' : ` ${end.remedy}.`
     findings.add(
       'blocker',
       'data',
@@ -104,18 +145,27 @@ function checkCommands(file: OpenFile, from: number, advance: (done: number) => 
 function eachCommand(
   file: OpenFile,
   from: number,
+  sums: PartCheck,
   advance: (done: number) => void,
   takeCommand: (args: Args) => void,
 ): number | AofError {
-  const reader = new AofReader({ done: false, takeCommand, takeAnnotation() {} })
+  const takeSum = (sum: number, end: number): void => sums.line(sum, end)
+  const reader = new AofReader({ done: false, takeCommand, takeAnnotation() {}, takeSum })
   reader.skip(from)
   try {
-    for (const piece of file.pieces(from)) {
-      reader.push(withView(piece), piece.length)
-      advance(reader.size)
+    let at = 0
+    for (const piece of file.pieces()) {
+      const commands = piece.subarray(Math.max(0, from - at))
+      sums.enter(piece)
+      reader.push(withView(commands), commands.length)
+      sums.leave(reader.waits ? reader.at : undefined)
+      advance(Math.max(from, (at += piece.length)))
     }
+    while (reader.waits) reader.release(Number.POSITIVE_INFINITY)
+    sums.leave()
     reader.finish()
-    return reader.at
+    const shortfall = sums.finish()
+    return shortfall === null ? reader.at : new WrongSum(shortfall, sums.verified)
   } catch (error) {
     if (error instanceof AofError) return error
     throw error

@@ -1,5 +1,5 @@
 /**
- * `holdfast relocate`: all servers have new addresses, so neither they nor the sentinels find each other.
+ * `holdfast members relocate`: all servers have new addresses, so neither they nor the sentinels find each other.
  * It refuses wherever the data of a named server might be the wrong one to discard.
  */
 
@@ -40,7 +40,7 @@ interface Moved extends Server {
 
 export async function relocate(argument: string | undefined, flags: RelocateFlags): Promise<void> {
   const target = readCertainTarget(argument, flags, 'sentinel')
-  await runJob('relocate', target, { ...flags, quiet: true }, op => relocateTo(op, flags))
+  await runJob('members relocate', target, { ...flags, quiet: true }, op => relocateTo(op, flags))
 }
 
 async function relocateTo(op: Operation, flags: RelocateFlags): Promise<void> {

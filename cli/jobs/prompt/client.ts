@@ -106,7 +106,7 @@ export class Client {
         .map(word => word.subarray(0, 32).latin1Slice())
         .join(' '),
     )
-    if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backup" to get a snapshot.')
+    if (/^p?sync( |$)/.test(command)) throw new Mistake('Use "holdfast backups save" to get a snapshot.')
     if (FLUSH.test(command) && isGuess(this.target) && !this.options.hasPrompt) throw noTarget('server')
     session.send(words)
     if (!this.expectsReply(command)) return true

@@ -71,7 +71,7 @@ export const advanced = [
     name: 'aof-load-corrupt-tail-max-size',
     kind: memory(),
     default: '0',
-    ignored: 'a damaged file is not cut at the start; repair it with `holdfast check-aof --fix`',
+    ignored: 'a damaged file is not cut at the start; repair it with `holdfast check --fix`',
   }),
   directive({
     name: 'hash-seed',

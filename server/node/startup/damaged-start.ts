@@ -59,7 +59,7 @@ export function* isWatched({ server, turns }: LoadContext): Task<boolean> {
 export function onPurpose({ files, persistence }: LoadContext): string {
   const { directory } = persistence.aof.files
   const manifest = files.resolve(directory.file(directory.manifestName))
-  return `If you have changed it on purpose, run: holdfast check-aof --accept-edits ${manifest}`
+  return `If you have changed it on purpose, run: holdfast check --accept-edits ${manifest}`
 }
 
 /**

@@ -273,7 +273,7 @@ export class FindAof {
       throw new Damaged(path, 'it is empty', [
         `The AOF file ${name} is empty, which no RDB image is: its data was lost. Put a copy of it back, ` +
           'or, to start with what was written after it, take its line out of ' +
-          `${directory.file(directory.manifestName)} and run holdfast check-aof --accept-edits on that`,
+          `${directory.file(directory.manifestName)} and run holdfast check --accept-edits on that`,
       ])
     }
     return stats.size
@@ -306,7 +306,7 @@ export class FindAof {
 
 const GIVE_UP =
   'Put back a copy of the file. Or, to give up a part, take its line out of the manifest, and run ' +
-  'holdfast check-aof --accept-edits on that.'
+  'holdfast check --accept-edits on that.'
 
 function failure(path: string, error: FileError, doing: string): Error {
   const [what, line] = [faultOfRead(error), `${doing}: ${error.message}`]

@@ -215,7 +215,7 @@ export class AofLoad {
     if (sumFile.changed !== undefined && hasOtherCopies(context) && !decides)
       throw new Damaged(
         path,
-        `check-aof has noted there that the append only file was ${sumFile.changed}`,
+        `holdfast check has noted there that the append only file was ${sumFile.changed}`,
         [],
       )
     const omission = omissionIn(manifest, sumFile)

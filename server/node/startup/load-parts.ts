@@ -242,7 +242,7 @@ export class PartsLoad {
     const gap = isLast ? '' : ', which the later parts may build on'
     return (
       `Put back a copy of the file. Or, to give up what follows byte ${valid}${gap}, run: ` +
-      `holdfast check-aof --fix ${path}`
+      `holdfast check --fix ${path}`
     )
   }
 }
@@ -252,7 +252,7 @@ const NOT_THE_LAST = 'Fatal error: the truncated file is not the last file'
 function unexpectedEnd(name: string): string {
   return (
     `Unexpected end of file reading the append only file ${name}. You can: ` +
-    '1) Make a backup of your AOF file, then use holdfast check-aof --fix <filename.manifest>. ' +
+    '1) Make a backup of your AOF file, then use holdfast check --fix <filename.manifest>. ' +
     "2) Alternatively you can set the 'aof-load-truncated' configuration option to yes and restart " +
     'the server.'
   )

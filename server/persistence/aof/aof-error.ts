@@ -34,6 +34,6 @@ export class AofError extends Error {
 export function badFormat(name: string): string {
   return (
     `Bad file format reading the append only file ${name}: make a backup of your AOF file, then use ` +
-    'holdfast check-aof --fix <filename.manifest>'
+    'holdfast check --fix <filename.manifest>'
   )
 }

@@ -136,7 +136,7 @@ test('an append only directory is restored, and up to a time only if it has time
   const digest = await ask(source, 'SELECT 9', ...DATA, 'DEBUG DIGEST')
   const restore = ['restore', source.directory, at(target), '-q', '--replace']
   expect(await mistake(...restore, '--at', '1s ago')).toContain('has no timestamps')
-  expect(await holdfast('check-aof', source.directory, '--truncate-to-timestamp', 1)).toMatchObject({
+  expect(await holdfast('check', source.directory, '--truncate-to-timestamp', 1)).toMatchObject({
     code: 1,
     out: expect.stringContaining('has no timestamps'),
   })

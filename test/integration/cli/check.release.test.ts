@@ -47,12 +47,11 @@ test.skipIf(!hasOracles)(
     const [digest, changes] = [await ask(redis, 'DEBUG DIGEST'), await ask(redis, 'CONFIG GET *')]
     const types = like(/blocker type .* 2 keys of type made-type \("first", "second\S*\[2J" in database 3\)/)
     const commands = like(/blocker command .* MY\.DO, \w+ 2 times/)
-    const [live, rdb, aof, text, counted] = await Promise.all([
+    const [live, rdb, aof, text] = await Promise.all([
       check(`redis://${address}`),
       check(dump),
       check(log),
       holdfast('check', address),
-      holdfast('check-rdb', dump),
     ])
     expect(live.lines).toEqual(
       expect.arrayContaining([...types, ...commands, ...like(/note .* locale-collate has no/)]),
@@ -61,10 +60,9 @@ test.skipIf(!hasOracles)(
     expect(aof.serious).toEqual(expect.arrayContaining([...types, ...commands]))
     expect([live.code, rdb.code, aof.code]).toEqual([2, 2, 2])
     expect(text.out).toContain(String.raw`"second\x1b[2J"`)
-    expect(counted.out).toMatch(/cannot load 2 keys of type made-type.* is valid/s)
     expect([await ask(redis, 'DEBUG DIGEST'), await ask(redis, 'CONFIG GET *')]).toEqual([digest, changes])
 
-    const repair = await launch(['check-aof', '--fix', log], { input: 'y\n' }).ended
+    const repair = await launch(['check', '--fix', log], { input: 'y\n' }).ended
     expect(repair).toMatchObject({ code: 1, out: expect.stringContaining('nothing is cut off') })
 
     const ours = await startServer('holdfast')

@@ -93,7 +93,7 @@ describe('Holdfast', () => {
       'WAIT 2 0',
     )
     const digest = await ask(servers[0], 'DEBUG DIGEST')
-    const saved = await holdfast('backup', 'set.rdb', at(sentinels[0]), '--replica')
+    const saved = await holdfast('backups', 'save', 'set.rdb', at(sentinels[0]), '--replica')
     expect([at(servers[1]), at(servers[2])]).toContain(/from (.*), checksum verified/.exec(saved.out)?.[1])
     await ask(servers[0], 'SET later 1', 'SELECT 2', 'RPUSH list c')
     expect(await mistake('restore', 'set.rdb', at(servers[1]))).toContain(`its primary, ${at(servers[0])}`)

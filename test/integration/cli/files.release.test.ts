@@ -1,4 +1,4 @@
-/* `backup`, `restore`, `check-rdb` and `check-aof` with single servers. */
+/* `backups save`, `restore` and `check` with single servers. */
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -65,17 +65,17 @@ beforeAll(async () => {
   ours = await startServer('holdfast', { args: [...NO_DELAY, '--appendonly', 'yes'] })
   await fill(ours)
   expected = await contents(ours)
-  expect(await holdfast('backup', 'all.rdb', at(ours), '-q')).toEqual({ code: 0, out: '', err: '' })
+  expect(await holdfast('backups', 'save', 'all.rdb', at(ours), '-q')).toEqual({ code: 0, out: '', err: '' })
   file = readFileSync(path('all.rdb'))
 })
 
 test('a backup is private, and overwrites only with --force', async () => {
   expect(statSync(path('all.rdb')).mode & 0o777).toBe(0o600)
   writeFileSync(path('taken'), 'mine')
-  expect(await mistake('backup', 'taken', at(ours))).toContain('--force')
-  expect(await mistake('backup', 'nowhere/b.rdb', at(ours))).toContain('No such file or directory')
+  expect(await mistake('backups', 'save', 'taken', at(ours))).toContain('--force')
+  expect(await mistake('backups', 'save', 'nowhere/b.rdb', at(ours))).toContain('No such file or directory')
   expect(readFileSync(path('taken'), 'latin1')).toBe('mine')
-  const { out } = await launch(['backup', 'taken', at(ours), '--force'], { terminal: true }).ended
+  const { out } = await launch(['backups', 'save', 'taken', at(ours), '--force'], { terminal: true }).ended
   expect(out).toMatch(/Receiving \[[#-]+\].*checksum verified/s)
   expect(readFileSync(path('taken'), 'latin1')).toMatch(/^REDIS/)
 })
@@ -96,11 +96,11 @@ test('a transfer that is damaged, cut off, stalled or interrupted leaves no file
     return at(source.address())
   }
   const stalling = await serve(file.subarray(0, 50), false)
-  const interrupted = launch(['backup', 'bad.rdb', stalling])
+  const interrupted = launch(['backups', 'save', 'bad.rdb', stalling])
   const said = await Promise.all([
-    mistake('backup', 'bad.rdb', '-q', await serve(damaged, true)),
-    mistake('backup', 'bad.rdb', '-q', await serve(file.subarray(0, 50), true)),
-    mistake('backup', 'bad.rdb', '-q', stalling, '--timeout', '0.5'),
+    mistake('backups', 'save', 'bad.rdb', '-q', await serve(damaged, true)),
+    mistake('backups', 'save', 'bad.rdb', '-q', await serve(file.subarray(0, 50), true)),
+    mistake('backups', 'save', 'bad.rdb', '-q', stalling, '--timeout', '0.5'),
   ])
   expect(said.join('')).toMatch(/wrong checksum.*\n.*was lost.*\n.*within 0.5 s/)
   await expect.poll(() => interrupted.said.err).toContain('Receiving')
@@ -109,22 +109,23 @@ test('a transfer that is damaged, cut off, stalled or interrupted leaves no file
   expect([existsSync(path('bad.rdb')), leftovers()]).toEqual([false, []])
 })
 
-test('check-rdb counts, and names the place of damage; restore leaves the server alone then', async () => {
-  const { code, out } = await holdfast('check-rdb', 'all.rdb')
-  expect(out).toContain('6 keys read, 2 with an expiry')
-  expect(out).toMatch(/database 7: 3 keys.*stream: 1 key.*1 function library.*checksum is right/s)
+test('check counts, and names the place of damage; restore leaves the server alone then', async () => {
+  const { code, out } = await holdfast('check', 'all.rdb')
+  expect(out).toMatch(
+    /6 keys.*checksum is right.*2 with an expiry.*database 7: 3 keys.*stream: 1 key.*1 function/s,
+  )
   expect(code).toBe(0)
   writeFileSync(path('short.rdb'), file.subarray(0, -12))
   writeFileSync(path('flipped.rdb'), file.latin1Slice().replace('reader', 'leader'), 'latin1')
   writeFileSync(path('text.rdb'), 'port 6379\n')
   const [short, text, flipped] = await Promise.all([
-    holdfast('check-rdb', 'short.rdb'),
-    mistake('check-rdb', 'text.rdb'),
+    holdfast('check', 'short.rdb'),
+    mistake('check', 'text.rdb'),
     mistake('restore', 'flipped.rdb', at(ours), '--replace', '-q'),
   ])
   expect(short).toMatchObject({
-    code: 1,
-    err: expect.stringContaining(`end at byte offset ${file.length - 12}`),
+    code: 2,
+    out: expect.stringContaining(`end at byte offset ${file.length - 12}`),
   })
   expect(text).toContain('is not an RDB file')
   expect(flipped).toContain('wrong RDB checksum')
@@ -152,7 +153,10 @@ test('search indexes come back with the keys; one that cannot be built is named,
   expect(checked.out).toContain('Holdfast cannot build the index hindi: ')
   expect(first.err).toMatch(/cannot build the index hindi: .* It is left out/)
   await ask(ours, 'FT.ALTER products SCHEMA ADD n\xe9w TAG', 'HSET p:1 n\xe9w x', 'FT.DICTADD d w')
-  const [live] = await Promise.all([holdfast('check', at(ours)), holdfast('backup', 'indexed.rdb', at(ours))])
+  const [live] = await Promise.all([
+    holdfast('check', at(ours)),
+    holdfast('backups', 'save', 'indexed.rdb', at(ours)),
+  ])
   expect(live.out).not.toContain('index')
   const { out } = await holdfast('restore', 'indexed.rdb', at(ours), '--replace')
   expect(out).toContain('Restored 7 keys and 1 library of functions and 1 index to')
@@ -169,11 +173,7 @@ test('stdin and gzip are read like a file', async () => {
   for (const [name, bytes] of [['-', file], ['-', packed], ['all.rdb.gz']] as const) {
     const run = (...args: string[]) => launch(args, { input: bytes?.toString('latin1') }).ended
     await ask(ours, 'FLUSHALL')
-    const results = await Promise.all([
-      run('restore', name, at(ours), '--replace'),
-      run('check-rdb', name),
-      run('check', name),
-    ])
+    const results = await Promise.all([run('restore', name, at(ours), '--replace'), run('check', name)])
     for (const result of results)
       expect(result).toMatchObject({ code: 0, out: expect.stringContaining('6 keys') })
     expect(await contents(ours)).toEqual(expected)
@@ -210,7 +210,7 @@ test('a collection above the limit for one argument is restored by commands', as
   await ask(ours, ['SADD', 'large', ...members], `PEXPIREAT large ${LATER}`)
   await ask(ours, 'CONFIG SET proto-max-bulk-len 1mb')
   const digest = await ask(ours, 'DEBUG DIGEST')
-  writeFileSync(path('large.rdb'), (await holdfast('backup', '-', at(ours))).out, 'latin1')
+  writeFileSync(path('large.rdb'), (await holdfast('backups', 'save', '-', at(ours))).out, 'latin1')
   await ask(ours, 'SADD large extra', 'CONFIG RESETSTAT')
   expect((await holdfast('restore', 'large.rdb', at(ours), '--merge')).code).toBe(0)
   expect(await ask(ours, 'INFO commandstats')).toContain('cmdstat_sadd')
@@ -220,7 +220,7 @@ test('a collection above the limit for one argument is restored by commands', as
 test('such a filter is restored in chunks, and a server that takes none is left as it was', async () => {
   await ask(ours, 'BF.RESERVE filter 0.01 1000000', 'BF.ADD filter a', `PEXPIREAT filter ${LATER}`)
   const digest = await ask(ours, 'DEBUG DIGEST')
-  writeFileSync(path('filter.rdb'), (await holdfast('backup', '-', at(ours))).out, 'latin1')
+  writeFileSync(path('filter.rdb'), (await holdfast('backups', 'save', '-', at(ours))).out, 'latin1')
   await ask(ours, 'BF.ADD filter b', 'ACL SETUSER limited +restore -restore-chunk')
   const refusal = await mistake('restore', 'filter.rdb', `redis://limited:pw@${at(ours)}`, '--merge', '-q')
   expect(refusal).toMatch(/unchanged: a value of .* does not take it in chunks \(NOPERM/)
@@ -244,7 +244,7 @@ test('a server that is full can be replaced, but not by a file that is too large
 test.skipIf(!hasOracles).each(oracles)('from %s to Holdfast, and back', async oracle => {
   const peer = await startServer(oracle, { args: NO_DELAY })
   await fill(peer)
-  expect((await holdfast('backup', `${oracle}.rdb`, at(peer))).out).toContain('checksum verified')
+  expect((await holdfast('backups', 'save', `${oracle}.rdb`, at(peer))).out).toContain('checksum verified')
   expect(await holdfast('restore', `${oracle}.rdb`, at(ours), '--replace')).toMatchObject({ code: 0 })
   expect(await contents(ours)).toEqual(expected)
   await ask(peer, 'FLUSHALL', 'FUNCTION FLUSH')
@@ -252,7 +252,7 @@ test.skipIf(!hasOracles).each(oracles)('from %s to Holdfast, and back', async or
   expect(await contents(peer)).toEqual(expected)
 })
 
-test('check-aof takes a directory, repairs, and prints no control characters of the file', async () => {
+test('check takes a directory, repairs, and prints no control characters of the file', async () => {
   await ask(ours, 'WAITAOF 1 0 0')
   await ours.kill9()
   const parts = join(ours.directory, 'appendonlydir')
@@ -262,8 +262,8 @@ test('check-aof takes a directory, repairs, and prints no control characters of 
   )
   const { size } = statSync(last)
   appendFileSync(last, '*1\r\n$4\r\n\x1b[2J\r\n')
-  const checked = await holdfast('check-aof', ours.directory)
-  expect(checked).toMatchObject({ code: 1, out: expect.stringContaining("unknown command '\\x1b[2J'") })
-  expect((await launch(['check-aof', '--fix', parts], { input: 'y\n' }).ended).code).toBe(0)
+  const checked = await holdfast('check', ours.directory)
+  expect(checked).toMatchObject({ code: 2, out: expect.stringContaining('lacks \\x1b[2J') })
+  expect((await launch(['check', '--fix', parts], { input: 'y\n' }).ended).code).toBe(0)
   expect(statSync(last).size).toBe(size)
 })

@@ -37,14 +37,14 @@ test.each(['replication', 'dump', 'commands'])('an import by %s', async user => 
 })
 
 test('a backup and its restore', async () => {
-  expect(await holdfast('backup', 'later.rdb', at(source), '-q')).toMatchObject({ code: 0 })
+  expect(await holdfast('backups', 'save', 'later.rdb', at(source), '-q')).toMatchObject({ code: 0 })
   expect(await holdfast('restore', 'later.rdb', at(target), '-q')).toMatchObject({ code: 0, err: '' })
   expect(await answers(target, QUESTIONS)).toEqual(await answers(source, QUESTIONS))
 })
 
 test('a restore changes nothing on a server that will not let members expire', async () => {
   await ask(target, 'SADDEX set PXAT 4000000000000 MEMBERS 1 a')
-  expect(await holdfast('backup', 'members.rdb', at(target), '-q')).toMatchObject({ code: 0 })
+  expect(await holdfast('backups', 'save', 'members.rdb', at(target), '-q')).toMatchObject({ code: 0 })
   const server = await startServer('holdfast', { args: NO_DELAY })
   const older = connect(server.port, '127.0.0.1')
   onTestFinished(async () => {

@@ -44,7 +44,7 @@ describe('with sentinels', () => {
 
   test('the tools need no arguments', { tags: 'release' }, async () => {
     await succeeds('cli SET k v', 'events', 'members', 'config get maxmemory', 'user list', 'verify')
-    await succeeds('backup pod.rdb', 'restore pod.rdb --replace', 'backups', 'failover --dry-run')
+    await succeeds('backups save pod.rdb', 'restore pod.rdb --replace', 'backups', 'failover --dry-run')
     await succeeds('cli FLUSHALL', 'restore --before-flush')
     expect((await exec('cli GET k')).out).toBe('v\n')
     expect((await exec('status')).out).toContain('3 of 3 sentinels usable')

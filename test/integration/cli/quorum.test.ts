@@ -107,7 +107,7 @@ test('status and the API show the sync set', async () => {
 })
 
 test('backup, failover, restore and check', async () => {
-  expect((await holdfast('backup', 'quorum.rdb', target)).code).toBe(0)
+  expect((await holdfast('backups', 'save', 'quorum.rdb', target)).code).toBe(0)
   await ask(servers[0], 'SET later 1')
   await until()
   expect((await holdfast('failover', target)).out).toContain(`(it was ${at(servers[0])}); no write was lost`)

@@ -62,16 +62,16 @@ test.concurrent('all servers come back on other ports; then none can be promoted
   const moved = await Promise.all([1, 2].map(() => startHoldfast({ config: 'replica-priority 0\n' })))
   for (const server of moved) await ask(server, `SET from ${server.port}`)
   const addresses = moved.map(at).join()
-  const words = await named(() => sentinel.output, 'relocate')
+  const words = await named(() => sentinel.output, 'members relocate')
   const relocate = words.join(' ').replace('<their addresses>', addresses).split(' ')
-  expect((await holdfast('status', at(sentinel))).out).toContain('holdfast relocate --servers')
+  expect((await holdfast('status', at(sentinel))).out).toContain('holdfast members relocate --servers')
   expect(await mistake(...relocate)).toContain('choose with --primary')
   expect(await holdfast(...relocate, '--primary', at(moved[1]))).toMatchObject({ code: 0, err: '' })
   await expect.poll(() => ask(moved[0], 'GET from').catch(String), PATIENCE).toBe(`${moved[1].port}`)
   const known = async () => String(await ask(sentinel, 'SENTINEL REPLICAS shop')).match(/127\.0\.0\.1:\d+/g)
   await expect.poll(known, PATIENCE).toEqual([at(moved[0])])
 
-  expect(await mistake('relocate', at(sentinel), '--servers', at(moved[0]))).toContain(
+  expect(await mistake('members', 'relocate', at(sentinel), '--servers', at(moved[0]))).toContain(
     'not among the servers',
   )
   expect((await holdfast(...relocate)).code).toBe(0)

@@ -64,13 +64,13 @@ beforeAll(async () => {
   await connect(cluster.url).call('FUNCTION', 'LOAD', LIBRARY)
   await connect(cluster.url).call('FT.CREATE', 'docs', 'PREFIX', 1, 'doc:', 'SCHEMA', 'name', 'TEXT')
   saved = await contentsOf(cluster.url)
-  await succeeds('backup', 'monday.rdb', cluster.url)
+  await succeeds('backups', 'save', 'monday.rdb', cluster.url)
 })
 
 test('--replace makes a cluster or a server equal to the backup of a cluster', async () => {
   const scan = ['cli', '-c', '-p', cluster.servers[0]!.port, '-n', 1, '--scan', '--pattern', 'doc:*']
   expect(await succeeds(...scan)).toBe('doc:1\n')
-  expect(await succeeds('check-rdb', 'monday.rdb')).toMatch(/124 keys read.*1 function library.*3 parts/s)
+  expect(await succeeds('check', 'monday.rdb')).toMatch(/3 parts, 124 keys.*1 function library/s)
   for (const { url } of [cluster, single]) {
     await spoil(url)
     await succeeds('restore', 'monday.rdb', url, '--replace')
@@ -84,7 +84,7 @@ test('a missing, foreign or damaged part is refused before anything is deleted',
 }, async () => {
   await spoil(cluster.url)
   const present = await contentsOf(cluster.url)
-  await succeeds('backup', 'tuesday.rdb', node)
+  await succeeds('backups', 'save', 'tuesday.rdb', node)
   const [list, part] = ['tuesday.rdb', 'tuesday.10923-16383.rdb'].map(name => join(directory, name))
   const refusal = () => mistake('restore', 'tuesday.rdb', node, '--replace')
   const bytes = readFileSync(part!)

@@ -103,8 +103,8 @@ test('a backup has a file for each shard, and a restore gives each key to its sh
   const secrets = SHARD_KEYS.map((_, shard) => `secret ${shard}`)
   for (const [shard, key] of SHARD_KEYS.entries()) await servers[shard]!.demand('SET', key, secrets[shard]!)
   const [all, one] = await Promise.all([
-    holdfast('backup', 'all.rdb', `${at[3]},${at[1]}`, ...LOGIN),
-    holdfast('backup', 'one.rdb', at[4]!, '--one-shard', ...LOGIN),
+    holdfast('backups', 'save', 'all.rdb', `${at[3]},${at[1]}`, ...LOGIN),
+    holdfast('backups', 'save', 'one.rdb', at[4]!, '--one-shard', ...LOGIN),
   ])
   expect(all.code, all.err).toBe(0)
   expect(one.out).toContain('it has only the slots 5461-10922 of a cluster')
@@ -215,7 +215,7 @@ test('rebalance follows weights, finishes an open slot, and respects maxmemory',
   await source.demand('CLUSTER', 'SETSLOT', 3300, 'MIGRATING', target.id)
   await source.demand('MIGRATE', '127.0.0.1', at[2]!.split(':')[1]!, `{${key}}1`, 0, 60_000)
   expect((await status()).problems).toEqual(['open-slots'])
-  expect(await mistake('backup', 'open.rdb', at[0]!, ...LOGIN)).toContain('Slots are moving')
+  expect(await mistake('backups', 'save', 'open.rdb', at[0]!, ...LOGIN)).toContain('Slots are moving')
 
   const weighted = ['rebalance', at[0]!, '--weight', `${at[2]}=2`]
   await target.demand('CONFIG', 'SET', 'maxmemory', 1000)

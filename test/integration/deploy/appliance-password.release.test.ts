@@ -25,7 +25,7 @@ test('a new appliance gets the password, and a later run finds the one that was 
   expect(first.said.out).not.toContain('sesame')
   expect((await holdfast('cli', '-p', port, 'ping')).out).toContain('NOAUTH')
   expect((await holdfast('cli', ...DATA, 'set', 'greeting', 'hello')).out).toBe('OK\n')
-  expect((await holdfast('backup', 'mine.rdb', ...DATA)).code).toBe(0)
+  expect((await holdfast('backups', 'save', 'mine.rdb', ...DATA)).code).toBe(0)
   const blind = await holdfast(
     'status',
     '-h',

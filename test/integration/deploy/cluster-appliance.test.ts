@@ -79,8 +79,8 @@ test('a cluster starts, heals itself, and goes on after nodes have lost their fi
   const [both, status, saved, one] = await Promise.all([
     holdfast('cli', url, 'mget', 'a', 'b'),
     holdfast('status', url),
-    holdfast('backup', 'whole.rdb', url),
-    mistake('backup', 'part.rdb', url, '--one-shard'),
+    holdfast('backups', 'save', 'whole.rdb', url),
+    mistake('backups', 'save', 'part.rdb', url, '--one-shard'),
   ])
   expect(both.out).toBe('hello\nhello\n')
   expect(status.out.match(/^ +(primary|proxy) /gm)).toHaveLength(3)

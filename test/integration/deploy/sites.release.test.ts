@@ -112,7 +112,7 @@ test('a standby gets TLS, passwords, users, settings, functions and indexes, and
   await succeed('cli --data a acl setuser app on >secret ~* +@all')
   await succeed('config set maxmemory-policy volatile-lru --force --data a')
 
-  await succeed('backup standby.rdb --replica --data b')
+  await succeed('backups save standby.rdb --replica --data b')
   const refused = ['failover --accept-loss', 'quorum-writes fsync', 'restore standby.rdb --replace', 'verify']
   for (const line of [...refused, 'config set timeout 100'])
     expect(await mistake(...line.split(' '), '--data=b')).toContain('this site is the standby')

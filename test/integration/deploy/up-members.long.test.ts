@@ -75,7 +75,7 @@ function testChanges(mode: string): void {
     await up(mode)
     await expectHungProxyNoticed(mode)
     await expectWhole(mode, '')
-    expect((await holdfast('backup', `${mode}.rdb`, '--data', mode)).code).toBe(0)
+    expect((await holdfast('backups', 'save', `${mode}.rdb`, '--data', mode)).code).toBe(0)
   })
 
   test('all servers have lost their directories', async () => {

@@ -86,7 +86,7 @@ test(
 async function goThroughDisasters(mode: string): Promise<void> {
   const it = await founded(`--quorum-writes ${mode === 'no' ? 'receipt' : 'no'}`)
   await it.holdfast(`quorum-writes ${mode}`)
-  await it.holdfast('backup saved.rdb')
+  await it.holdfast('backups save saved.rdb')
   await it.holdfast('check')
   await it.shell(
     `for file in 1/redis.conf 1/sentinel.conf saved.rdb; do node '${program('cli')}' check $file; done`,
@@ -111,7 +111,7 @@ async function goThroughDisasters(mode: string): Promise<void> {
   await it.holdfast('restore saved.rdb --replace')
 
   await restartServers(`sed -i -E "s/(bind|announce-ip) .*/\\1 127.0.0.1$n/" $n/redis.conf`)
-  await it.insist(`relocate --servers ${[13, 14, 15].map(n => `${address(n)}:${it.port}`)}`)
+  await it.insist(`members relocate --servers ${[13, 14, 15].map(n => `${address(n)}:${it.port}`)}`)
   await it.insist('status')
   await expect.poll(() => it.holdfast('members')).toMatch(/(server +127\.0\.0\.1[345]:.*\s+){3}sentinel/)
   expect(await it.holdfast('cli', 'get k')).toBe('v')

@@ -201,7 +201,7 @@ describe('damaged files', () => {
     appendFileSync(part(incremental), torn)
     await expect(startHoldfast({ directory, args: [...ON, '--aof-load-truncated', 'no'] })).rejects.toThrow(
       new RegExp(
-        `holdfast check-aof --fix .*\\n.*Unexpected end of file reading the append only file ${incremental}. You can:`,
+        `holdfast check --fix .*\\n.*Unexpected end of file reading the append only file ${incremental}. You can:`,
       ),
     )
     const obstacle = part(`${incremental}.cut.tmp`)

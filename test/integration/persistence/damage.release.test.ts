@@ -103,7 +103,7 @@ test('a flipped bit in the file of a running primary does not reach a replica th
 
 withRepeats(
   test,
-  [{ mode: 'receipt', where: 'that check-aof --fix has seen', fromEnd: 800_000, isFixed: true }],
+  [{ mode: 'receipt', where: 'that check --fix has seen', fromEnd: 800_000, isFixed: true }],
   [{ mode: 'fsync', where: 'near the end of a file', fromEnd: 60_000, isFixed: false }],
 )('zeros $where cost no write that one other member has', async ({ mode, fromEnd, isFixed }) => {
   const { appliance, a, b, c } = await startTrio(mode)
@@ -112,7 +112,7 @@ withRepeats(
   await ask(a, ...sets(1000))
   await Promise.all([a.kill9(), b.kill9()])
   damage(b, bytes => bytes.subarray(-fromEnd, isFixed ? 4096 - fromEnd : undefined).fill(0))
-  if (isFixed) await launch(['check-aof', '--fix', manifestOf(b)], { input: 'y\n' }).ended
+  if (isFixed) await launch(['check', '--fix', manifestOf(b)], { input: 'y\n' }).ended
   await Promise.all([b.start(), c.start()])
   const isDecided = async () =>
     (await field(b, 'quorum_intact')) === '0' ||

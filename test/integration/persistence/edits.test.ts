@@ -16,6 +16,8 @@ function check(...flags: string[]) {
   return spawnSync(node, args, { input: 'y\n' }).status
 }
 
+const checkTool = () => spawnSync(node, [program('cli'), 'check', directory], { encoding: 'utf8' })
+
 function edit(from: string, to: string) {
   writeFileSync(part(INCR), readFileSync(part(INCR), 'latin1').replace(from, to), 'latin1')
 }
@@ -27,14 +29,16 @@ test('an edit is refused until it is accepted, and damage until it is cut off', 
   await ask(server, 'SET', 'balance', 'EUR-1000')
   await shutDown(server)
   edit('*1\r\n$8\r\nFLUSHALL\r\n', '')
-  await expect(server.start()).rejects.toThrow('check-aof --accept-edits')
+  await expect(server.start()).rejects.toThrow('check --accept-edits')
   expect([check(), check('--accept-edits'), check('--accept-edits')]).toEqual([1, 0, 0])
   await server.start()
   expect(await ask(server, 'EXISTS', 'first', 'balance')).toBe(2)
 
   await server.kill9()
+  expect(checkTool().status).toBe(0)
   edit('EUR-1000', 'EUR-9000')
-  await expect(server.start()).rejects.toThrow('check-aof --fix')
+  expect(checkTool()).toMatchObject({ status: 2, stdout: expect.stringContaining('is damaged at byte') })
+  await expect(server.start()).rejects.toThrow('check --fix')
   expect(check('--fix')).toBe(0)
   await server.start()
   expect(await ask(server, 'KEYS', '*')).toEqual(['first'])

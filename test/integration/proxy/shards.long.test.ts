@@ -65,7 +65,7 @@ test('behind a tunnel to the proxy, the tools take no other cluster for its own'
   const url = at(tunnel.address() as AddressInfo)
   const lines = [
     ['cluster', 'rebalance', url],
-    ['backup', `${directory}/tunnel.rdb`, url],
+    ['backups', 'save', `${directory}/tunnel.rdb`, url],
     ['import', at(far), url, '--replace'],
   ]
   for (const line of lines) expect(await mistake(...line), line[0]).toContain('a node of another cluster')

@@ -94,7 +94,7 @@ function largeFile(): string {
 test('a tool has the room of HOLDFAST_MAXMEMORY', async () => {
   const file = largeFile()
   const check = (size: string) =>
-    launch(['check-aof', file], { env: { HOLDFAST_MAXMEMORY: size }, timeoutMs }).ended
+    launch(['check', '--fix', file], { env: { HOLDFAST_MAXMEMORY: size }, timeoutMs }).ended
   expect(await check('much')).toMatchObject({ code: 1, out: expect.stringContaining('must be a size') })
   expect(await check('40gb')).toMatchObject({ code: 0 })
 })

@@ -19,7 +19,7 @@ export async function restoreFile(scene: Scene, operator: Operator): Promise<voi
   const flag = scene.random.pick(['--replace', '--merge'])
   const key = await newKey(scene)
   await scene.withoutWriters(async () => {
-    await operator.run(operator.at(scene.active, 'backup', file))
+    await operator.run(operator.at(scene.active, 'backups', 'save', file))
     await scene.request('SET', key, 'wrong')
     const later = await newKey(scene)
     await operator.overcome(operator.at(scene.active, 'restore', file), flag)
@@ -33,7 +33,7 @@ export async function restoreShards(scene: Scene, operator: Operator): Promise<v
   const key = await newKey(scene)
   mkdirSync(directory)
   await scene.withoutWriters(async () => {
-    await operator.run(operator.at(scene.active, 'backup', join(directory, 'all.rdb')))
+    await operator.run(operator.at(scene.active, 'backups', 'save', join(directory, 'all.rdb')))
     await scene.request('SET', key, 'wrong')
     for (const file of readdirSync(directory).sort())
       await operator.change(operator.at(scene.active, 'restore', join(directory, file), '--merge'))

@@ -56,7 +56,7 @@ export const STEPS = {
   'failover --accept-loss, relocate': '| The primary is gone, and no replica is fit:',
   'site promote --force':
     '| One of two sites has lost most of its members, or a promotion was left unfinished. |',
-  relocate: 'or the sentinels know only a replica or empty servers. | [`holdfast relocate',
+  relocate: 'or the sentinels know only a replica or empty servers. | [`holdfast members relocate',
   'set-ntp': 'Run `timedatectl set-ntp true` there.',
   'replica-priority': 'its `replica-priority` is above 0',
   REPLICAOF: 'let the sentinels reconfigure it, or run `REPLICAOF` yourself',

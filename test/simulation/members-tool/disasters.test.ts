@@ -43,6 +43,6 @@ test('servers that have all moved before their first sync set found it at the ne
   }
   it.world.run(3000)
   const servers = [11, 12, 13].map(n => server(n).host)
-  expect(await it.holdfast(`relocate --servers ${servers}`)).toMatchObject({ code: 0, stderr: '' })
+  expect(await it.holdfast(`members relocate --servers ${servers}`)).toMatchObject({ code: 0, stderr: '' })
   expect([it.ask(it.primary(), 'APPEND k w'), it.primary()]).toEqual([':2', 11])
 })

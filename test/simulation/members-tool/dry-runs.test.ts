@@ -39,7 +39,7 @@ test('without CONFIG and REPLICAOF, jobs work or name the line for the files', a
   await expectDone(it, `members add ${at(4)}`)
   it.world.run(11_000)
   await expectDone(it, `failover --to ${at(4)}`)
-  await expectDone(it, `relocate --servers ${[1, 2, 3, 4].map(at)} --primary ${at(2)}`)
+  await expectDone(it, `members relocate --servers ${[1, 2, 3, 4].map(at)} --primary ${at(2)}`)
   it.kill(1, 2)
   it.world.run(3000)
   await expectDone(it, 'failover --accept-loss')
@@ -49,7 +49,7 @@ test('without CONFIG and REPLICAOF, jobs work or name the line for the files', a
 test("sentinels without a password relocate for a tool that knows their servers' password", async () => {
   const it = await Estate.founded('no')
   for (const { state } of it.sentinels.values()) state.masters.get('m').authPass = 'secret'
-  const line = `relocate --servers ${[1, 2, 3].map(at)} --primary ${at(2)}`
+  const line = `members relocate --servers ${[1, 2, 3].map(at)} --primary ${at(2)}`
   await expectRefused(it, line, /DENIED This sentinel holds passwords/)
   expect(await it.holdfast(`${line} -a secret`)).toMatchObject({ code: 0 })
 })

@@ -15,7 +15,7 @@ test('backup, restore and backups take such a list, whose first node is down', a
   const run = (...words: string[]) => holdfast(it.world, [...words, '-q', '-u', list.join()])
   it.demand(primary, 'SET k saved')
   dead.kill()
-  expect(await run('backup', join(directory, 'a.rdb'))).toMatchObject({ code: 0, stderr: '' })
+  expect(await run('backups', 'save', join(directory, 'a.rdb'))).toMatchObject({ code: 0, stderr: '' })
   it.demand(primary, 'FLUSHALL')
   expect(await run('restore', join(directory, 'a.0-16383.rdb'))).toMatchObject({ code: 0, stderr: '' })
   expect(it.ask(primary, 'GET k')).toContain('saved')
