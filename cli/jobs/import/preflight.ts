@@ -14,6 +14,7 @@ import { leftBehind } from './left-behind.ts'
 import { countKeys, Faults, findStrays, walk } from './passes.ts'
 import { freeBytes } from './portions.ts'
 import { whyNotType } from './readers/run.ts'
+import { Refusals, targetLacks } from './refusals.ts'
 import type { Route } from './route.ts'
 import { brief } from './side.ts'
 
@@ -129,17 +130,26 @@ export async function dryRun(route: Route, replicates: boolean): Promise<number>
   const [definitions, faults] = [new Definitions(), new Faults()]
   let [keys, strays, commands] = [0, 0, 0]
   const losses = await definitions.losses(route)
+  const refusals = new Refusals(route)
   await walk(route, source, { label: 'Checking' }, async (db, some) => {
+    const types = new Map<string, string>()
     for (const [at, type] of (await source.askEach(db, ['TYPE'], some)).entries()) {
       if (type === 'none') continue
       commands += commandsFor(route, String(type))
       const why = errorIn(type) ?? whyNotType(String(type), replicates || route.dumps)
-      if (why === null) keys++
+      if (why === null) types.set(some[at]!, String(type))
       else faults.add(db, some[at]!, `would be left out: ${brief(why)}`)
     }
+    const refused = await refusals.among(db, types)
+    for (const [key, why] of refused) faults.add(db, key, `would be refused: ${why}`)
+    keys += types.size - refused.size
   })
   await findStrays(route, {}, async (_, some) => (strays += some.length))
   const lines = [...faults.lines, ...definitions.faults]
+  if (definitions.libraries.size > 0 && (await targetLacks(route, 'FUNCTION')))
+    lines.push('The target lacks functions, so it would refuse the libraries.')
+  if (definitions.indexes.size > 0 && (await targetLacks(route, 'FT.CREATE')))
+    lines.push('The target lacks search, so it would refuse the indexes.')
   const { whyNotIndex } = await import('../check/indexes.ts')
   for (const [name, [create]] of definitions.indexes) {
     const why = whyNotIndex(name, storedForm([create!.slice(2)]))

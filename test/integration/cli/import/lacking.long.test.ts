@@ -1,7 +1,7 @@
 /* `holdfast import` finishes where a side lacks or forbids a command that it can do without. */
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { hasOracles } from '../../../support/oracles.ts'
-import { startServer } from '../../../support/servers.ts'
+import { startRedis, startServer } from '../../../support/servers.ts'
 import { ask, at, holdfast } from '../tool.ts'
 import { EQUAL, ours, redis, through, url, useServers, withUsers } from './sides.ts'
 
@@ -46,5 +46,30 @@ describe.skipIf(!hasOracles)('a source that does not list its functions', () => 
     const target = await startServer('holdfast', { args: ['--rename-command', 'FUNCTION', ''] })
     const way = await through(target, text => text.replace('memory', 'absent'))
     expect((await holdfast('import', at(redis), at(way), '--dry-run')).code).toBe(0)
+  })
+})
+
+describe.skipIf(!hasOracles)('a dry run into Redis 7.0', () => {
+  test('names what the real run refuses, and a user who may not write', async () => {
+    const [source, target] = await Promise.all([startServer('holdfast'), startRedis()])
+    await ask(
+      source,
+      'SET a 1',
+      'HSET plain f 1',
+      'SADD still m',
+      'JSON.SET doc $ 1',
+      'CMS.INITBYDIM sketch 2 2',
+    )
+    await ask(source, 'HSETEX timed EX 999 FIELDS 1 f 1', 'SADD brief m', 'SEXPIRE brief 999 MEMBERS 1 m')
+    await ask(source, 'FT.CREATE all SCHEMA title TEXT')
+    const run = (...flags: string[]) => holdfast('import', at(source), at(target), '--unlocked', ...flags)
+    const named = (text: string) => text.match(/"\w+"/g).sort()
+    const dry = await run('--dry-run')
+    expect(dry).toMatchObject({ code: 2, out: expect.stringMatching(/Would copy 3 keys.*lacks search/s) })
+    expect(await ask(target, 'DBSIZE')).toBe(0)
+    await ask(target, 'ACL SETUSER default -restore')
+    expect(await run('--dry-run')).toMatchObject({ code: 1, err: expect.stringContaining('NOPERM') })
+    await ask(target, 'ACL SETUSER default +restore')
+    expect(named(dry.out)).toEqual(named((await run()).out))
   })
 })
