@@ -12,7 +12,7 @@ import { lowerCase, trimEnd } from '../../shared/bytes/ascii.ts'
 import { plainText } from '../../shared/config/edited-text.ts'
 import { ConfigError, type ConfigPlace } from '../../shared/config/error.ts'
 import { trimLine } from '../../shared/config/parse.ts'
-import { splitArgs } from '../../shared/config/split-args.ts'
+import { splitDirective } from '../../shared/config/split-args.ts'
 import { stamped } from '../../shared/disk/checked-text.ts'
 import { isOfMaster, topicOf } from './rewrite.ts'
 
@@ -98,7 +98,7 @@ export function parseSaved(path: string, text: string): SavedState {
 
 function lineOf(file: string, line: number, text: string): StateLine {
   const place = { file, line, text }
-  const argv = splitArgs(text)
+  const argv = splitDirective(text)
   if (argv === null || argv.length === 0) throw new ConfigError(place, 'Unbalanced quotes in state line')
   argv[0] = lowerCase(argv[0]!)
   return { argv, place }

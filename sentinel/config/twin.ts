@@ -3,7 +3,7 @@
  * so only the twin has a checksum. A difference counts as an edit unless no edit looks like it; and whatever
  * has happened to the file, the votes in the twin stand.
  */
-import { splitArgs } from '../../shared/config/split-args.ts'
+import { splitDirective } from '../../shared/config/split-args.ts'
 import { type Copy, plain, stamped } from '../../shared/disk/checked-text.ts'
 import type { SentinelState } from '../core/types.ts'
 
@@ -51,7 +51,7 @@ function flippedLine(text: string, sound: string): string {
 export function keepVotes(state: SentinelState, saved: Marked): boolean {
   let isRaised = false
   for (const line of saved.text.split('\n')) {
-    const [first, directive, name = '', epoch] = splitArgs(line) ?? []
+    const [first, directive, name = '', epoch] = splitDirective(line) ?? []
     const master = state.masters.get(name)
     if (first !== 'sentinel' || directive !== 'leader-epoch' || master === undefined) continue
     if (Number(epoch) <= master.leaderEpoch) continue

@@ -150,7 +150,9 @@ export function addresses(): Kind {
     },
     lines(value, initial) {
       if (sameArgs(value, initial)) return []
-      return [{ text: value.length === 0 ? '""' : value.map(quoteIfNeeded).join(' '), force: true }]
+      const text = value.map(quoteIfNeeded).join(' ')
+      // A single argument is split once more when it is read.
+      return [{ text: value.length > 1 ? text : quoteIfNeeded(text), force: true }]
     },
   })
 }

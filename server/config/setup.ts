@@ -1,5 +1,5 @@
 /** A server's directives as texts, so that a change can be judged before it is made. */
-import { type Directive, Refusal, setArguments } from '../../shared/config/directive.ts'
+import { type Directive, lineArguments, Refusal, setArguments } from '../../shared/config/directive.ts'
 import { formatMemory, parseMemory } from '../../shared/config/numbers.ts'
 import { directiveName } from './shared-directives.ts'
 import { directives } from './table.ts'
@@ -65,7 +65,8 @@ export class Setup {
       if (directive === undefined) continue
       const { name, kind } = directive
       const before = setArguments(kind, next.text(name))
-      const value = kind.parse(setArguments(kind, args.join(' ')), before, !seen.has(name) || args[0] === '')
+      const text = (lineArguments(kind, args) ?? args).join(' ')
+      const value = kind.parse(setArguments(kind, text), before, !seen.has(name) || text === '')
       if (!(value instanceof Refusal)) values.set(name, value.join(' '))
       seen.add(name)
     }

@@ -6,7 +6,7 @@
  */
 
 import { lowerCase } from '../bytes/ascii.ts'
-import { fromUtf8, quoteArg, splitArgs } from './split-args.ts'
+import { fromUtf8, quoteArg, splitDirective } from './split-args.ts'
 
 export type CommandLine =
   | {
@@ -43,7 +43,7 @@ function optionLines(argv: readonly string[], at: number): { text: string; stdin
     else if (complete && isOption(arg)) {
       if (text !== '') text += '\n'
       text += `${arg.slice(2)} `
-      complete = splitArgs(arg)?.length !== 1
+      complete = splitDirective(arg)?.length !== 1
       if (complete) continue
       const name = lowerCase(arg)
       const bare = last || isOption(argv[i + 1])

@@ -3,6 +3,7 @@
  * list of arguments in canonical text, as CONFIG GET prints them, separated by spaces; so values of any kind
  * are compared, restored and printed in the same way.
  */
+import { splitDirective } from './split-args.ts'
 
 /** A value: its canonical arguments. A single `''` is a text that is not set. */
 export type Args = readonly string[]
@@ -111,6 +112,14 @@ export function directive(form: DirectiveForm): Directive {
 export function setArguments(kind: Kind, value: string): Args {
   if (!kind.many) return [value]
   return value === '' ? [] : value.split(' ')
+}
+
+/**
+ * The arguments of a line for a kind. Several may be given as one, as in `--save '60 1'`, which is then split
+ * like a line. Null when its quotes do not match.
+ */
+export function lineArguments(kind: Kind, args: Args): Args | null {
+  return kind.many && args.length === 1 && args[0] !== '' ? splitDirective(args[0]!) : args
 }
 
 /** Whether two values are equal. */

@@ -11,7 +11,7 @@
 import { lowerCase } from '../bytes/ascii.ts'
 import { lookalikeIn, plainText, unreadableText } from './edited-text.ts'
 import { ConfigError, type ConfigPlace } from './error.ts'
-import { splitArgs } from './split-args.ts'
+import { splitDirective } from './split-args.ts'
 
 /** Reads files. Both methods take latin1 paths; `read` returns latin1 text. */
 export interface ConfigReader {
@@ -89,7 +89,7 @@ function* textLines(
     const place: ConfigPlace = { file, line, text: trimmed }
     const lookalike = lookalikeIn(raw)
     if (lookalike !== null) warn(`Line ${line} of ${file || 'the configuration'}: ${lookalike}`)
-    const argv = splitArgs(trimmed)
+    const argv = splitDirective(trimmed)
     if (argv !== null && argv.length === 0) continue
     if (argv !== null) argv[0] = lowerCase(argv[0]!)
     if (argv?.[0] === 'include' && argv.length === 2) {

@@ -38,10 +38,7 @@ function doubleQuoted(line: string, at: number): Token | null {
   let value = ''
   for (let i = at; i < line.length; i++) {
     const c = line[i]!
-    if (c === '"') {
-      const after = line[i + 1]
-      return after === undefined || isSpace(after) ? { value, next: i + 1 } : null
-    }
+    if (c === '"') return { value, next: i + 1 }
     if (c !== '\\' || i + 1 === line.length) {
       value += c
       continue
@@ -63,10 +60,7 @@ function singleQuoted(line: string, at: number): Token | null {
   let value = ''
   for (let i = at; i < line.length; i++) {
     const c = line[i]!
-    if (c === "'") {
-      const after = line[i + 1]
-      return after === undefined || isSpace(after) ? { value, next: i + 1 } : null
-    }
+    if (c === "'") return { value, next: i + 1 }
     if (c === '\\' && line[i + 1] === "'") {
       value += "'"
       i++
@@ -76,7 +70,7 @@ function singleQuoted(line: string, at: number): Token | null {
 }
 
 /** Parses one argument from `at`, which must not be a space; null when its quotes do not match. */
-function token(line: string, at: number): Token | null {
+function token(line: string, at: number, joins: boolean): Token | null {
   let value = ''
   let i = at
   for (; i < line.length; i++) {
@@ -87,7 +81,11 @@ function token(line: string, at: number): Token | null {
       continue
     }
     const rest = c === '"' ? doubleQuoted(line, i + 1) : singleQuoted(line, i + 1)
-    return rest === null ? null : { value: value + rest.value, next: rest.next }
+    if (rest === null) return null
+    value += rest.value
+    if (rest.next === line.length || isSpace(line[rest.next])) return { value, next: rest.next }
+    if (!joins) return null
+    i = rest.next - 1
   }
   return { value, next: i }
 }
@@ -98,13 +96,22 @@ function token(line: string, at: number): Token | null {
  * quotes do not match; a line of spaces has no arguments.
  */
 export function splitArgs(line: string): string[] | null {
+  return split(line, false)
+}
+
+/** The same for a line of configuration, where an argument may go on after its quotes, as in Valkey. */
+export function splitDirective(line: string): string[] | null {
+  return split(line, true)
+}
+
+function split(line: string, joins: boolean): string[] | null {
   const args: string[] = []
   const end = line.indexOf('\0')
   const text = end < 0 ? line : line.slice(0, end)
   for (let i = 0; ;) {
     while (isSpace(text[i])) i++
     if (i >= text.length) return args
-    const read = token(text, i)
+    const read = token(text, i, joins)
     if (read === null) return null
     args.push(read.value)
     i = read.next

@@ -22,7 +22,7 @@ import {
   Slot,
   setFailed,
 } from './change.ts'
-import { type Args, type Directive, Refusal, sameArgs } from './directive.ts'
+import { type Args, type Directive, lineArguments, Refusal, sameArgs } from './directive.ts'
 import { ConfigError } from './error.ts'
 import { isDeprecated, isFileOnly, isKeptByRewrite, refuseFileOnly } from './file-only.ts'
 import { idleModuleLines, refuseStrayDirective } from './modules.ts'
@@ -40,6 +40,7 @@ interface SetContext {
   readonly loading: boolean
 }
 
+const UNBALANCED = 'Unbalanced quotes in configuration line'
 const FREE_CLIENT: SetContext = { local: true, loading: false }
 
 export class ConfigStore {
@@ -234,15 +235,15 @@ export class ConfigStore {
   }
 
   #loadLine(line: ConfigLine, seen: Set<Slot>): string | null {
-    if (line.argv === null) return 'Unbalanced quotes in configuration line'
+    if (line.argv === null) return UNBALANCED
     const name = line.argv[0]!
     const args = line.argv.slice(1)
     const slot = this.#byName.get(name)
     if (slot === undefined) return this.#loadFileOnly(name, args)
     const kind = slot.directive.kind
     if (!kind.many && args.length !== 1) return 'wrong number of arguments'
-    // As in Redis, several arguments may also be given as one in quotes.
-    const parts = kind.many && args.length === 1 && args[0]!.includes(' ') ? args[0]!.split(' ') : args
+    const parts = lineArguments(kind, args)
+    if (parts === null) return UNBALANCED
     const value = kind.parse(parts, slot.value, !seen.has(slot))
     if (value instanceof Refusal) return value.reason
     seen.add(slot)

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { createServerConfig } from '../../../server/config/server-config.ts'
+import { Setup } from '../../../server/config/setup.ts'
+import { quoteArg } from '../../../shared/config/split-args.ts'
 import { loaded, refusal } from './fixture.ts'
 
 const failed = (name: string, reason: string) =>
@@ -18,6 +20,26 @@ describe('load', () => {
     expect(loaded(text, { other: 'save 2 2' }).list('save')).toEqual(['1', '1', '2', '2', '3', '3'])
     expect(loaded('save 1 1\nsave ""\nsave 2 2').text('save')).toBe('2 2')
     expect(loaded('').text('save')).toBe('3600 1 300 100 60 10000')
+  })
+
+  it.each([
+    ['save', '""', ''],
+    ['save', "''", ''],
+    ['save', ' 60  1\t', '60 1'],
+    ['save', '"60" \'1\'', '60 1'],
+    ['bind', '"127.0.0.1"', '127.0.0.1'],
+    ['replicaof', 'a\t1', 'a 1'],
+    ['shutdown-on-sigint', 'now  force', 'now force'],
+    ['requirepass', '"a"  b', '"a"  b'],
+  ])('splits the one argument of %s, %j, like a line', (name, given, value) => {
+    expect(loaded(`${name} ${quoteArg(given)}`).text(name)).toBe(value)
+    expect(new Setup().with([[name, given]]).text(name)).toBe(value)
+  })
+
+  it('joins what follows a quote to its argument, also in a rewrite', () => {
+    const line = `requirepass "a b"c'd'`
+    expect(loaded(line).text('requirepass')).toBe('a bcd')
+    expect(loaded(line).rewrite(line)).toMatch(/^requirepass "a bcd"\n/)
   })
 
   it('collects users and renamed commands, and lets their owners refuse', () => {
@@ -62,6 +84,7 @@ describe('load', () => {
     ],
     ['x.y 1', 'Module Configuration detected without loadmodule directive or no ApplyConfig call: aborting'],
     ['sentinel', 'sentinel directive while not in sentinel mode'],
+    [`save '"60 1'`, 'Unbalanced quotes in configuration line'],
     ['vm-enabled no', 'Bad directive or wrong number of arguments'],
   ])('%s is refused', (line, reason) => {
     expect(refusal(() => loaded(line))).toContain(`>>> '${line}'\n${reason}\n`)
