@@ -35,6 +35,12 @@ const addresses = list({
 const own: readonly Directive[] = [
   directive({ name: 'port', kind: integer(0, 65535), default: '26379' }),
   ...tlsDirectives,
+  directive({
+    name: 'tls-verify-hostnames',
+    kind: bool(),
+    default: 'no',
+    ignored: 'names in certificates are not checked, so `yes` is refused with `tls-replication`',
+  }),
   directive({ name: 'bind', kind: addresses, default: '* -::*' }),
   directive({ name: 'bind-source-addr', kind: text(), default: '' }),
   directive({ name: 'unixsocket', kind: text(), default: '' }),

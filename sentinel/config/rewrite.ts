@@ -44,10 +44,16 @@ export function rewriteState(old: string, lines: readonly string[], loglevel: st
   return file.text()
 }
 
+/** Whether it is the one `sentinel` line that counts as a general directive. */
+export function isAboutTls([first, second = '']: readonly string[]): boolean {
+  return first === 'sentinel' && lowerCase(second) === 'tls-verify-hostnames'
+}
+
 /** The subject of a line; argv[0] must be in lower case. */
 export function topicOf(argv: readonly string[]): string {
   if (argv[0] === 'user' && argv.length > 1) return `user ${argv[1]}`
   if (argv[0] !== 'sentinel' || argv.length < 2) return argv[0]!
+  if (isAboutTls(argv)) return 'tls-verify-hostnames'
   const name = canonicalName(argv[1]!)
   return isOfMaster(argv) ? `sentinel ${name} ${argv[2] ?? ''}` : `sentinel ${name}`
 }

@@ -11,9 +11,13 @@ import type { LogLevel } from '../../shared/ports/log.ts'
 import { type Directive, loadDirectives } from '../core/admin/config-load.ts'
 import type { SentinelState } from '../core/types.ts'
 import { sentinelDirectives } from './directives.ts'
+import { isAboutTls } from './rewrite.ts'
 import { mergeSaved, type SavedState, type StateLine } from './saved-state.ts'
 
 const NOWHERE = { file: '', line: 0, text: '' }
+const NO_NAME_CHECK =
+  'sentinel tls-verify-hostnames yes is not supported, and not ignored: every certificate of the CA would ' +
+  'be accepted. Give the nodes a CA of their own'
 
 export class SentinelConfig {
   readonly store: ConfigStore
@@ -26,6 +30,9 @@ export class SentinelConfig {
     this.store = new ConfigStore(sentinelDirectives)
     this.lines = []
     this.merged = this.lines
+    this.store.checkAtEnd(() =>
+      this.store.bool('tls-verify-hostnames') && this.store.bool('tls-replication') ? NO_NAME_CHECK : null,
+    )
   }
 
   /** The `sentinel` lines that apply, without the word `sentinel`. */
@@ -53,6 +60,10 @@ export class SentinelConfig {
     for (const line of lines) {
       if (line.argv?.[0] !== 'sentinel' && line.argv?.[0] !== 'user') {
         yield line
+        continue
+      }
+      if (isAboutTls(line.argv)) {
+        yield { ...line, argv: ['tls-verify-hostnames', ...line.argv.slice(2)] }
         continue
       }
       // The word alone tells redis-server to become a sentinel (`--sentinel`).

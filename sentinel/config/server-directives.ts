@@ -1,5 +1,5 @@
 /**
- * Directives of redis.conf (Redis 8.8, Valkey 9.1) that have no effect in a sentinel, each with its aliases
+ * Directives of redis.conf (Redis 8.12, Valkey 9.2) that have no effect in a sentinel, each with its aliases
  * and the reason. A test compares the lists with the server's table.
  */
 import { wordsOf } from '../../shared/bytes/ascii.ts'
@@ -8,6 +8,9 @@ const data = `
 hash-min-template-entries hash-max-template-entries hash-rdb-load-min-template-entries
 hash-rdb-load-max-template-entries hash-rdb-load-template-disassembly-threshold backup-sealed-ttl
 backupdirname forkless-infrastructure-enabled forkless-policy reported-redis-version
+repl-compression repl-compression-max-latency repl-throttling-enabled stream-stats bitmap-default-roaring
+preload-file maxmemory-scripts cluster-replica-priority cluster-bus-port-protected-mode
+hotkeys-sampling-percentage hotkeys-top-k hotkeys-window-seconds
 repl-mptcp rdma-bind rdma-port rdma-rx-size rdma-completion-vector databases maxmemory maxmemory-policy
 maxmemory-samples maxmemory-eviction-tenacity lfu-log-factor lfu-decay-time lazyfree-lazy-eviction
 lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
@@ -64,6 +67,8 @@ quorum-writes quorum-min-servers quorum-lease quorum-timeout quorum-state-file d
 
 const serving = `
 unixsocketgroup socket-mark-id max-new-connections-per-cycle max-new-tls-connections-per-cycle mptcp
+io-threads-client-types off-cpu-tracking config-rewrite-source-aware priority-subnets maxclients-reserved
+priority-preemptive-poll-interval-us
 hide-user-data-from-log locale-collate ignore-warnings
 shutdown-timeout shutdown-on-sigint shutdown-on-sigterm crash-log-enabled crash-memcheck-enabled
 use-exit-on-panic enable-debug-assert watchdog-period oom-score-adj oom-score-adj-values disable-thp

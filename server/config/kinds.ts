@@ -6,7 +6,7 @@ import { lowerCase } from '../../shared/bytes/ascii.ts'
 import { parseDouble } from '../../shared/bytes/double.ts'
 import { latin1Bytes } from '../../shared/bytes/text.ts'
 import { type Kind, Refusal, sameArgs } from '../../shared/config/directive.ts'
-import { list, memory, oneLine, text } from '../../shared/config/kinds.ts'
+import { bool, list, memory, oneLine, text } from '../../shared/config/kinds.ts'
 import { formatMemory, parseLoose, parseMemory } from '../../shared/config/numbers.ts'
 import { quoteArg, quoteIfNeeded } from '../../shared/config/split-args.ts'
 
@@ -110,12 +110,15 @@ export const oomScores: Kind = list({
 
 /** The event classes that `A` stands for, in the order in which they are printed. */
 const ALL_EVENTS = 'g$lshzxetd'
-/** `a`, of arrays, is part of `A` too; but without it the others are still printed as `A`, as in Redis 7. */
-const OTHER_EVENTS = 'aKEmnocSTIV'
+/**
+ * Arrays, compressed bitmaps and path hashes (`a`, `b`, `p`) are part of `A` too; but without them the others
+ * are still printed as `A`, as in Redis 7.
+ */
+const OTHER_EVENTS = 'abpKEmnocSTIV'
 
 function printEvents(flags: ReadonlySet<string>): string {
   const all = [...ALL_EVENTS].every(flag => flags.has(flag))
-  const order = all ? 'KEmnocSTIV' : `${ALL_EVENTS}anocKEmSTIV`
+  const order = all ? 'KEmnocSTIV' : `${ALL_EVENTS}abpnocKEmSTIV`
   return (all ? 'A' : '') + [...order].filter(flag => flags.has(flag)).join('')
 }
 
@@ -218,6 +221,15 @@ export function memoryOrUnlimited(): Kind {
     ...bytes,
     parse: (argv, before, first) => (argv[0] === '-1' ? argv : bytes.parse(argv, before, first)),
     lines: (value, initial) => oneLine(value[0]!, value, initial),
+  }
+}
+
+/** `yes`, `no`, or a word that only a later release knows, and that the error does not name. */
+export function yesNoOr(word: string): Kind {
+  const usual = bool()
+  return {
+    ...usual,
+    parse: (argv, ...rest) => (lowerCase(argv[0]!) === word ? [word] : usual.parse(argv, ...rest)),
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Every directive of the server: those of Redis 7.2 with their defaults and limits, those that Redis 8.8 and
- * Valkey 9.1 add, and Holdfast's own.
+ * Every directive of the server: those of Redis 7.2 with their defaults and limits, those that Redis 8.12 and
+ * Valkey 9.2 add, and Holdfast's own.
  */
 
 import type { Directive } from '../../shared/config/directive.ts'

@@ -6,7 +6,7 @@ import { lowerCase } from '../bytes/ascii.ts'
 import { categoryBit } from '../command/categories.ts'
 import type { CommandEntry } from '../command/entry.ts'
 import type { Args } from '../resp/args.ts'
-import { isAbsent } from './absent-commands.ts'
+import { ABSENT_CATEGORY, isAbsent } from './absent-commands.ts'
 import { ARGUMENT_OF_SUBCOMMAND, SYNTAX, UNKNOWN_COMMAND } from './errors.ts'
 import { isOneWord } from './words.ts'
 
@@ -65,7 +65,7 @@ export class CommandRules {
 
   private addCategory(category: string, allow: boolean): string | null {
     const bit = categoryBit(category)
-    if (bit === 0) return UNKNOWN_COMMAND
+    if (bit === 0 && category !== ABSENT_CATEGORY) return UNKNOWN_COMMAND
     for (const entry of this.names.values()) {
       if ((entry.categoryBits & bit) !== 0) this.change(entry, allow)
     }

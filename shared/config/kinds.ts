@@ -158,6 +158,11 @@ export function text(form: TextForm = {}): Kind {
   }
 }
 
+/** For a directive of a peer that is unsafe to ignore: only the empty text is valid. */
+export function unset(danger: string): Kind {
+  return text({ check: value => (value === '' ? null : `Not supported, and not ignored: ${danger}`) })
+}
+
 function unknownName(names: readonly string[]): Refusal {
   return new Refusal(`argument(s) must be one of the following: ${names.join(', ')}`)
 }

@@ -1,8 +1,9 @@
 /** The directives of TLS, for servers and sentinels, used by `shared/io/tls/tls.ts`. */
 import { type Directive, directive } from './directive.ts'
-import { bool, integer, oneOf, text } from './kinds.ts'
+import { bool, integer, oneOf, text, unset } from './kinds.ts'
 
 const NO_LIMIT = 'clients keep their sessions themselves, in tickets'
+const ONE_CERTIFICATE = 'only the certificate of `tls-cert-file` is offered'
 
 const file = (name: string): Directive => directive({ name, kind: text(), default: '', flags: ['reloads'] })
 
@@ -47,6 +48,27 @@ export const tlsDirectives: readonly Directive[] = [
   directive({ name: 'tls-protocols', kind: text(), default: '' }),
   directive({ name: 'tls-ciphers', kind: text(), default: '' }),
   directive({ name: 'tls-ciphersuites', kind: text(), default: '' }),
+  directive({
+    name: 'tls-groups',
+    kind: text(),
+    default: '',
+    about: 'the groups for the exchange of keys, with colons between them, as OpenSSL names them',
+  }),
+  directive({
+    name: 'tls-expected-peer-name',
+    kind: unset('every certificate of the CA would be accepted. Give the nodes a CA of their own'),
+    default: '',
+    about: "refused unless it is empty: the names in a peer's certificate are not checked",
+  }),
+  directive({ name: 'tls-alt-cert-file', kind: text(), default: '', ignored: ONE_CERTIFICATE }),
+  directive({ name: 'tls-alt-key-file', kind: text(), default: '', ignored: ONE_CERTIFICATE }),
+  directive({
+    name: 'tls-alt-key-file-pass',
+    kind: text(),
+    default: '',
+    flags: ['sensitive'],
+    ignored: ONE_CERTIFICATE,
+  }),
 ]
 
 /** The port on which replicas and sentinels reach this process: the TLS port if they use TLS. */

@@ -257,6 +257,19 @@ const protocols: TlsCase[] = [
 
 const ciphers: TlsCase[] = [
   {
+    set: { 'tls-groups': 'nosuch' },
+    refused: 'Failed to configure TLS groups: nosuch',
+    departs: 'It lacks it.',
+  },
+  {
+    set: { 'tls-groups': 'secp384r1:prime256v1' },
+    visits: [
+      [{ ecdhCurve: 'secp384r1' }, SERVED],
+      [{ ecdhCurve: 'X25519' }, REFUSED],
+    ],
+    departs: 'It lacks it.',
+  },
+  {
     set: { 'tls-ciphersuites': 'NOSUCH' },
     refused: 'Failed to configure ciphersuites: NOSUCH',
     atStart: true,

@@ -113,7 +113,8 @@ function isHindered(state: ClusterState, cause: Cause): boolean {
   if (isOutsideSyncSet(state)) obstacle ??= 'It has not joined the sync set of its shard.'
   // Only an operator may give up the shard's data, and only when its primary is gone.
   const isLastResort = cause === 'manual' && state.myself.primary!.isFailing
-  if (state.hasForeignData && cause !== 'lost-data' && !isLastResort)
+  const isTooEmpty = cause === 'failed' && state.options.noFailoverIfEmpty && facts.offset() === 0
+  if (isTooEmpty || (state.hasForeignData && cause !== 'lost-data' && !isLastResort))
     obstacle ??= 'It has not got the data of its shard yet.'
   if (cause === 'failed' && facts.dataAge() > state.options.dataAgeMax) {
     obstacle ??=

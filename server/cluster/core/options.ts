@@ -16,6 +16,7 @@ export interface Options {
   readonly allowsReplicaMigration: boolean
   readonly requiresFullCoverage: boolean
   readonly noFailover: boolean
+  readonly noFailoverIfEmpty: boolean
   readonly standing: Standing
   readonly fastFailover: boolean
   /** `cache-mode`: a shard that has lost its sync set goes on without it. */

@@ -11,7 +11,7 @@ import {
   text,
   ULONG_MAX,
 } from '../../../shared/config/kinds.ts'
-import { announcedHostName, memoryOrUnlimited } from '../kinds.ts'
+import { announcedHostName, memoryOrUnlimited, yesNoOr } from '../kinds.ts'
 
 interface Extra {
   readonly alias?: string
@@ -44,7 +44,10 @@ export const cluster = [
   ofCluster('cluster-node-timeout', integer(0, LONG_MAX), '15000'),
   ofCluster('cluster-ping-interval', integer(0, LONG_MAX), '0', HIDDEN),
   ofCluster('cluster-replica-validity-factor', integer(0), '10', { alias: 'cluster-slave-validity-factor' }),
-  ofCluster('cluster-replica-no-failover', bool(), 'no', { alias: 'cluster-slave-no-failover' }),
+  ofCluster('cluster-replica-no-failover', yesNoOr('if-empty'), 'no', {
+    alias: 'cluster-slave-no-failover',
+    about: 'with `if-empty`, only a replica that has got no data stays out of automatic failovers',
+  }),
   ofCluster('cluster-fast-failover', bool(), 'yes', {
     about:
       'where all nodes are Holdfast, a primary whose process is gone is replaced ' +
@@ -56,6 +59,9 @@ export const cluster = [
   }),
   ofCluster('cluster-bus-auth', bool(), 'yes', {
     about: 'a node with a password keeps strangers off the cluster bus',
+  }),
+  ofCluster('cluster-bus-port-protected-mode', bool(), 'no', {
+    about: "with `yes`, Redis's default, a node does not run without `tls-cluster` or `cluster-secret`",
   }),
   ofCluster('cluster-migration-barrier', integer(0), '1'),
   ofCluster('cluster-allow-replica-migration', bool(), 'yes'),

@@ -2,13 +2,9 @@
  * Logs of slow and large commands, latency, keyspace events, and how long a script may block other clients.
  */
 
-import { type Directive, directive } from '../../../shared/config/directive.ts'
+import { directive } from '../../../shared/config/directive.ts'
 import { bool, integer, LONG_MAX, memory } from '../../../shared/config/kinds.ts'
-import { keyspaceEvents, percentiles } from '../kinds.ts'
-
-function largeLog(name: string, min: number, initial: string): Directive {
-  return directive({ name, kind: integer(min, LONG_MAX), default: initial })
-}
+import { keyspaceEvents, memoryOrUnlimited, percentiles } from '../kinds.ts'
 
 export const observability = [
   directive({
@@ -25,10 +21,10 @@ export const observability = [
   }),
   directive({ name: 'slowlog-entry-max-argc', kind: integer(2), default: '32' }),
   directive({ name: 'slowlog-entry-max-string-len', kind: memory(1), default: '128' }),
-  largeLog('commandlog-request-larger-than', -1, '1048576'),
-  largeLog('commandlog-large-request-max-len', 0, '128'),
-  largeLog('commandlog-reply-larger-than', -1, '1048576'),
-  largeLog('commandlog-large-reply-max-len', 0, '128'),
+  directive({ name: 'commandlog-request-larger-than', kind: memoryOrUnlimited(), default: '1048576' }),
+  directive({ name: 'commandlog-large-request-max-len', kind: integer(0, LONG_MAX), default: '128' }),
+  directive({ name: 'commandlog-reply-larger-than', kind: memoryOrUnlimited(), default: '1048576' }),
+  directive({ name: 'commandlog-large-reply-max-len', kind: integer(0, LONG_MAX), default: '128' }),
   directive({ name: 'latency-monitor-threshold', kind: integer(0, LONG_MAX), default: '0' }),
   directive({ name: 'latency-tracking', kind: bool(), default: 'yes' }),
   directive({ name: 'latency-tracking-info-percentiles', kind: percentiles, default: '50 99 99.9' }),

@@ -2,6 +2,7 @@
 import { NODE_USER } from '../../../shared/acl/node-user.ts'
 import { hashOf, type User } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import type { Objection } from '../../../shared/config/change.ts'
 import type { BusPasswords } from '../../cluster/world.ts'
 import type { Server } from '../../engine/server.ts'
 import { isMemberUser } from '../../replication/rights.ts'
@@ -9,6 +10,18 @@ import { isMemberUser } from '../../replication/rights.ts'
 /** Whether the bus has a check of its own, which comes before the first packet. */
 export function hasTlsOrSecret({ store }: Server): boolean {
   return store.bool('tls-cluster') || store.text('cluster-secret') !== ''
+}
+
+export const BUS_PROTECTION: readonly string[] = [
+  'cluster-bus-port-protected-mode',
+  'tls-cluster',
+  'cluster-secret',
+]
+
+/** Null if these directives go together. */
+export function unmetProtection(server: Server): Objection | null {
+  if (!server.store.bool('cluster-bus-port-protected-mode') || hasTlsOrSecret(server)) return null
+  return { reason: 'cluster-bus-port-protected-mode yes needs tls-cluster yes, or a cluster-secret' }
 }
 
 export function busPasswords(server: Server): BusPasswords {

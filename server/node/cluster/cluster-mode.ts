@@ -34,7 +34,7 @@ import type { Turns } from '../../scheduler/turns.ts'
 import type { HandOver } from '../disk-relief.ts'
 import type { BusPort, NodePorts } from '../ports.ts'
 import { askCallers, CACHE_CALLED_MS, CALLED_MS } from './ask-callers.ts'
-import { busPasswords, hasTlsOrSecret } from './bus-passwords.ts'
+import { BUS_PROTECTION, busPasswords, hasTlsOrSecret, unmetProtection } from './bus-passwords.ts'
 import { firstNodesFile, keepRecorded } from './cache-shards.ts'
 import { ClusterConfigFile } from './config-file.ts'
 import { hideMovingSlots } from './hidden-slots.ts'
@@ -145,6 +145,9 @@ export class ClusterMode implements BusPort {
     const invalid = invalidAnnouncement(store)
     if (invalid !== null) return `${invalid.name} ${invalid.reason}.`
     store.onPrepare(Object.keys(ANNOUNCED_TEXTS), () => invalidAnnouncement(store) ?? {})
+    const unmet = unmetProtection(server)
+    if (unmet !== null) return `${unmet.reason}.`
+    store.onPrepare(BUS_PROTECTION, () => unmetProtection(server) ?? {})
     try {
       const lock = file.lock()
       if (lock === 'taken') return `The cluster config file ${file.path} is in use by another node.`

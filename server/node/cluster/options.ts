@@ -51,6 +51,7 @@ export function optionsOf(store: ConfigStore, busPort: number, standing: Standin
     allowsReplicaMigration: store.bool('cluster-allow-replica-migration') && standing === null,
     requiresFullCoverage: store.bool('cluster-require-full-coverage'),
     noFailover: store.bool('cluster-replica-no-failover') || standing === 'learner',
+    noFailoverIfEmpty: store.text('cluster-replica-no-failover') === 'if-empty',
     standing,
     fastFailover: store.bool('cluster-fast-failover'),
     isCache: store.bool('cache-mode'),

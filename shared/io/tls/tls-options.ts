@@ -77,6 +77,7 @@ export function readMaterial(store: ConfigStore, paths: TlsPaths, starting: bool
       suites(store.text('tls-ciphersuites'), files.warnings),
       ciphers(store.text('tls-ciphers')),
     ].join(':'),
+    ecdhCurve: groups(store.text('tls-groups')),
     ...files.certifiedKey(paths.cert, paths.key, store.path('tls-key-file-pass')),
     ca: paths.caFile === '' ? [] : files.caFile(paths.caFile),
   }
@@ -142,7 +143,7 @@ function versions(text: string): SecureContextOptions & { secureOptions: number 
 function suites(text: string, warnings: string[]): string {
   if (text === '') return defaultCiphers(true)
   const names = text.split(':').map(trim).filter(Boolean)
-  const known = names.filter(name => /^TLS_(?!.*_WITH_)/.test(name) && isUsable(name))
+  const known = names.filter(name => /^TLS_(?!.*_WITH_)/.test(name) && isUsable({ ciphers: name }))
   if (known.length === 0) throw new Error(`Failed to configure ciphersuites: ${text}`)
   const unknown = names.filter(name => !known.includes(name))
   if (unknown.length > 0) warnings.push(`Unknown names in tls-ciphersuites are ignored: ${unknown.join(':')}`)
@@ -153,8 +154,14 @@ function suites(text: string, warnings: string[]): string {
 function ciphers(text: string): string {
   if (text === '') return defaultCiphers(false)
   const list = text.replaceAll(':', ',').replace(/^(?=!?TLS_)/, ',')
-  if (!isUsable(list)) throw new Error(`Failed to configure ciphers: ${text}`)
+  if (!isUsable({ ciphers: list })) throw new Error(`Failed to configure ciphers: ${text}`)
   return list
+}
+
+function groups(text: string): string {
+  if (text === '') return tls().DEFAULT_ECDH_CURVE
+  if (!isUsable({ ecdhCurve: text })) throw new Error(`Failed to configure TLS groups: ${text}`)
+  return text
 }
 
 function defaultCiphers(ofVersion13: boolean): string {
@@ -162,9 +169,9 @@ function defaultCiphers(ofVersion13: boolean): string {
   return all.filter(name => name.startsWith('TLS_') === ofVersion13).join(':')
 }
 
-function isUsable(ciphers: string): boolean {
+function isUsable(options: SecureContextOptions): boolean {
   try {
-    tls().createSecureContext({ ciphers, ca: [] })
+    tls().createSecureContext({ ...options, ca: [] })
     return true
   } catch {
     return false

@@ -115,7 +115,10 @@ describe.skipIf(!hasOracles)('Redis 8.8 and Valkey 9.1', () => {
   })
 
   test('every letter of notify-keyspace-events is taken and printed alike', async () => {
-    const letters = Array.from({ length: 94 }, (_, i) => String.fromCharCode(33 + i))
+    // Only later releases than the oracles have b and p.
+    const letters = Array.from({ length: 94 }, (_, i) => String.fromCharCode(33 + i)).filter(
+      letter => !'bp'.includes(letter),
+    )
     const taken = async to => {
       const requests = letters.flatMap(letter => [
         `CONFIG SET notify-keyspace-events ${letter}`,

@@ -322,3 +322,16 @@ test('a replica whose link was cut before a long stop is too old to be elected',
   expect(shards.owner(key)).toBeUndefined()
   expect(logOf(ofA)).toContain('Currently unable to failover: Disconnected from master for longer')
 })
+
+test.each([
+  ['no', true],
+  ['if-empty', false],
+])('with cluster-replica-no-failover %s, a replica without data is elected: %s', (value, isElected) => {
+  const directives = ['cluster-replica-validity-factor 0', `cluster-replica-no-failover ${value}`]
+  const { shards, world, key, a, ofA } = formed({ nodeTimeoutMs: 500, servers: 4, directives })
+  a.losePower()
+  ofA.losePower()
+  ofA.boot()
+  world.run(4500)
+  expect(shards.owner(key) === ofA).toBe(isElected)
+})

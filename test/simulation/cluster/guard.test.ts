@@ -193,3 +193,11 @@ test('a node is found at a new address, with a password or without', () => {
     expect(clusterOf(shards.servers[0]!).node(id)!.ip).toBe(server.host)
   }
 })
+
+test('cluster-bus-port-protected-mode demands more than a password', () => {
+  const { a, ask } = guarded()
+  const protect = 'CONFIG SET cluster-bus-port-protected-mode yes'
+  expect(ask(a, protect)).toContain('needs tls-cluster yes')
+  expect(ask(a, `${protect} cluster-secret 0123456789abcdef`)).toContain('OK')
+  expect(a.node.server.store.set([['cluster-secret', '']])).toContain('needs tls-cluster yes')
+})

@@ -96,6 +96,27 @@ describe('load', () => {
     expect(ignored.map(({ name }) => name)).toEqual(['jemalloc-bg-thread', 'array-slice-size', 'dynamic-hz'])
   })
 
+  it('takes the directives of Redis 8.12 and Valkey 9.2, unless it is unsafe to ignore them', () => {
+    const named = (...lines: string[]) =>
+      loaded(lines.join('\n'))
+        .ignoredInUse()
+        .map(({ name }) => name)
+    const usual = ['off-cpu-tracking yes', 'repl-throttling-enabled no', 'preload-file ""']
+    expect(named(...usual, 'repl-compression no', 'repl-compression 0')).toEqual([])
+    const idle = ['repl-compression 22', 'repl-compression LZ4', 'io-threads-client-types normal replica']
+    for (const line of [...idle, 'maxmemory-scripts 5%', 'tls-alt-cert-file a.crt'])
+      expect(named(line)).toEqual([line.split(' ')[0]])
+    for (const line of ['preload-file rdb:/a.rdb', 'tls-expected-peer-name a.example'])
+      expect(refusal(() => loaded(line))).toContain('Not supported, and not ignored')
+  })
+
+  it.each([
+    ['commandlog-reply-larger-than 2mb', '2097152'],
+    ['commandlog-request-larger-than -1', '-1'],
+    ['cluster-replica-no-failover IF-EMPTY', 'if-empty'],
+    ['notify-keyspace-events Kpb', 'bpK'],
+  ])('takes their value in %s', (line, value) => expect(loaded(line).text(line.split(' ')[0]!)).toBe(value))
+
   it("takes Valkey's names", () => {
     const store = loaded(
       'primaryauth x\nprimaryuser y\nserver-cpulist 0\ncommandlog-slow-execution-max-len 5',

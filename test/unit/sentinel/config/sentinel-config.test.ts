@@ -29,6 +29,15 @@ describe('reading', () => {
     expect(store.ignoredInUse().map(({ name }) => name)).toEqual(['save'])
   })
 
+  test('a check of the names in certificates is refused where it would apply, and its line stays', () => {
+    const line = (value: string) => `SENTINEL tls-verify-hostnames ${value}\n`
+    expect(load(`tls-replication yes\n${line('no')}`).directives).toEqual([])
+    expect(load(line('yes')).store.ignoredInUse()).toMatchObject([{ name: 'tls-verify-hostnames' }])
+    expect(() => load(`${line('yes')}tls-replication yes`)).toThrow('not supported')
+    expect(() => load('tls-expected-peer-name a.example')).toThrow('Not supported')
+    expect(rewriteState(line('no'), [], null)).toBe(line('no'))
+  })
+
   test('defaults are those of redis-sentinel', () => {
     const { store } = new SentinelConfig()
     expect([store.number('port'), store.bool('protected-mode')]).toEqual([26379, false])
