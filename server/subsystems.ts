@@ -130,6 +130,8 @@ export interface LazyCode {
   }
   proxy(): { runProxy: Run }
   rare(): Record<RareCommand, Run> & {
+    addMany(ctx: NodeContext, args: Args, isUnique: boolean): void
+    addOne(ctx: NodeContext, args: Args, isUnique: boolean): void
     answerRestore(ctx: NodeContext, args: Args): boolean
     moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void
     runBitfield(ctx: NodeContext, args: Args, readOnly: boolean): void

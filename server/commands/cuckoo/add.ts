@@ -1,5 +1,4 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { addOne } from './add-items.ts'
 import { cuckooCommand } from './filter.ts'
 
 export const cfAdd = cuckooCommand({
@@ -10,5 +9,5 @@ export const cfAdd = cuckooCommand({
   syntax: 'key item',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'update'),
-  run: (ctx, args) => addOne(ctx, args, false),
+  run: (ctx, args) => ctx.node.lazyCode.rare().addOne(ctx, args, false),
 })

@@ -1,5 +1,4 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { addOne } from './add-items.ts'
 import { cuckooCommand } from './filter.ts'
 
 export const cfAddnx = cuckooCommand({
@@ -10,5 +9,5 @@ export const cfAddnx = cuckooCommand({
   syntax: 'key item',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'access', 'update'),
-  run: (ctx, args) => addOne(ctx, args, true),
+  run: (ctx, args) => ctx.node.lazyCode.rare().addOne(ctx, args, true),
 })

@@ -1,5 +1,4 @@
 import { oneKey } from '../../../shared/command/command.ts'
-import { addMany } from './add-items.ts'
 import { cuckooCommand } from './filter.ts'
 
 export const cfInsertnx = cuckooCommand({
@@ -10,5 +9,5 @@ export const cfInsertnx = cuckooCommand({
   syntax: 'key [CAPACITY capacity:integer] [NOCREATE] ITEMS item...',
   flags: ['write', 'denyoom'],
   keys: oneKey('RW', 'access', 'update'),
-  run: (ctx, args) => addMany(ctx, args, true),
+  run: (ctx, args) => ctx.node.lazyCode.rare().addMany(ctx, args, true),
 })

@@ -6,6 +6,7 @@ import type { CommandGroup } from '../../../shared/command/command.ts'
 import type { Args } from '../../../shared/resp/args.ts'
 import { errors } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
+import type { NodeContext } from '../../subsystems.ts'
 import type { Blocks } from '../../values/paged/blocks.ts'
 import type { PagedType } from '../../values/paged/paged-type.ts'
 import { type Family, family } from '../family.ts'
@@ -15,7 +16,7 @@ import { hasLimits } from '../has-limits.ts'
 export class Refusal extends Error {}
 
 /** Defines a command that may throw a Refusal. */
-export type SketchCommand = Family<ServerContext>
+export type SketchCommand = Family<NodeContext>
 
 export function commandsOf(group: CommandGroup): SketchCommand {
   return family(group, Refusal)
