@@ -102,9 +102,10 @@ export interface KeyWaiters {
 export class KeyEvents {
   /** The events that have a listener, as bits. */
   wanted: number
-  /** Whether anything listens to `overwritten`, and to `fieldsNoted`. */
+  /** Whether anything listens to `overwritten`, and to `fieldsNoted` for hashes and for sets. */
   overwritesWanted: boolean
   fieldsWanted: boolean
+  membersWanted: boolean
   /** Each listener sets its own field before the first event. */
   log: KeyLog | null
   watch: KeyWatch | null
@@ -127,6 +128,7 @@ export class KeyEvents {
     this.wanted = 0
     this.overwritesWanted = false
     this.fieldsWanted = false
+    this.membersWanted = false
     this.log = null
     this.watch = null
     this.notices = null
@@ -182,6 +184,7 @@ export class KeyEvents {
   setNotices(any: boolean, fields: boolean): void {
     this.overwritesWanted = any && (this.notices!.wants('o') || this.notices!.wants('c'))
     this.fieldsWanted = any && fields && this.notices!.wants('h')
+    this.membersWanted = any && fields && this.notices!.wants('s')
     this.want(NOTIFIED, any)
     this.want(NEW, any && this.notices!.wants('n'))
     this.want(MISSED, any && this.notices!.wants('m'))
@@ -193,6 +196,17 @@ export class KeyEvents {
 
   // Keys that come, grow and go: told by the keyspace
   // ---------------------------------------------------------------------------------------------------------
+
+  /** Runs what creates a key again that the command has just removed, which is then no new key. */
+  recreating(create: () => void): void {
+    const wasWanted = (this.wanted & NEW) !== 0
+    this.want(NEW, false)
+    try {
+      create()
+    } finally {
+      this.want(NEW, wasWanted)
+    }
+  }
 
   /** A key that held nothing now holds a value. */
   created(db: number, typeNumber: TypeNumber, buf: Uint8Array, off: number, len: number): void {
@@ -246,8 +260,9 @@ export class KeyEvents {
   fieldsExpired(db: number, key: Uint8Array, fields: Uint8Array[], gone: boolean, areMembers: boolean): void {
     const isJoined = this.notices?.begin()
     this.log?.fieldsExpired(db, key, fields, areMembers)
-    this.noted(db, key, 0, key.length, areMembers ? 's' : 'h', areMembers ? 'sexpired' : 'hexpired')
-    if (this.fieldsWanted && !areMembers) this.fieldsNoted(db, key, 'hexpired', fields)
+    const event = areMembers ? 'sexpired' : 'hexpired'
+    this.noted(db, key, 0, key.length, areMembers ? 's' : 'h', event)
+    if (areMembers ? this.membersWanted : this.fieldsWanted) this.fieldsNoted(db, key, event, fields)
     if (gone) this.noted(db, key, 0, key.length, 'g', 'del')
     this.touched(db, key, 0, key.length, false)
     if (isJoined) this.notices!.commit()

@@ -84,7 +84,7 @@ export class User {
   /** Applies one rule, or a whole selector in parentheses; returns an error text, or null. */
   apply(rule: string): string | null {
     if (rule === '') return null
-    if (this.isRole && OF_USERS.test(rule)) return 'A role has only permissions'
+    if (this.isRole && OF_USERS.test(rule)) return SYNTAX
     switch (lowerCase(rule)) {
       case 'on':
       case 'off':

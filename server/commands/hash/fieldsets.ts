@@ -59,7 +59,9 @@ export function importHash(ctx: ServerContext, args: Args): void {
     db.remove()
     ctx.logAs('DEL')?.arg(args, 2)
   }
-  setFields(ctx, request, 'himport|set')
+  const fill = (): number => setFields(ctx, request, 'himport|set')
+  if (old === 0) fill()
+  else ctx.events.recreating(fill)
   ctx.logAs()?.args(request)
   if (isBlessed) db.bless(true)
   logBlessing(ctx, args, 2)

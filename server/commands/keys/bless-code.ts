@@ -13,6 +13,7 @@ import { Places } from './places.ts'
 import { gatherScan, gatherSlots, readCursor } from './scan-cursor.ts'
 
 const FLAG = 'NO-EVICT'
+const NOT_POSITIVE = 'ERR value is out of range, value must between 1 and 9223372036854775807'
 const USUAL_COUNT = 1024
 
 export function changeBlessing(ctx: NodeContext, args: Args, isBlessed: boolean): void {
@@ -40,7 +41,7 @@ export function scanBlessed(ctx: NodeContext, args: Args): void {
   const hasCount = args.argc === 6 && args.is(4, 'COUNT')
   if (!args.is(3, FLAG) || (args.argc > 4 && !hasCount)) return reply.error(errors.syntax)
   const count = hasCount ? args.long(5) : USUAL_COUNT
-  if (!(count >= 1)) return reply.error(Number.isNaN(count) ? errors.notInteger : errors.syntax)
+  if (!(count >= 1)) return reply.error(Number.isNaN(count) ? errors.notInteger : NOT_POSITIVE)
   const found = new Places()
   const bySlot = state.bySlot && db.index === 0
   let next = 0

@@ -34,10 +34,13 @@ type Move = {
 
 /** LMOVEM; with a timeout at argument 5 (0: none), BLMOVEM. */
 export function moveElements(ctx: ServerContext, args: Args, timeoutAt: number): void {
-  const move = readMove(ctx, args, timeoutAt === 0 ? 5 : 6)
-  if (move === null) return
+  const fromFirst = readEnd(ctx, args, 3)
+  const toFirst = fromFirst === null ? null : readEnd(ctx, args, 4)
+  if (fromFirst === null || toFirst === null) return
   const timeout = timeoutAt === 0 ? 0 : readBlockTimeout(ctx, args, timeoutAt)
   if (timeout === -1) return
+  const move = readMove(ctx, args, timeoutAt === 0 ? 5 : 6, fromFirst, toFirst)
+  if (move === null) return
   const source = ctx.write(args, 1, type.list)
   if (source === -1) return
   const { lists } = ctx.values
@@ -59,10 +62,13 @@ export function moveElements(ctx: ServerContext, args: Args, timeoutAt: number):
 }
 
 /** Parses the ends from argument 3 on, and the rest from argument `at` on; null after an error reply. */
-function readMove(ctx: ServerContext, args: Args, at: number): Move | null {
-  const fromFirst = readEnd(ctx, args, 3)
-  const toFirst = fromFirst === null ? null : readEnd(ctx, args, 4)
-  if (fromFirst === null || toFirst === null) return null
+function readMove(
+  ctx: ServerContext,
+  args: Args,
+  at: number,
+  fromFirst: boolean,
+  toFirst: boolean,
+): Move | null {
   if (args.argc === at) return { fromFirst, toFirst, count: 1, exactly: false, bulk: false }
   const exactly = args.is(at, 'EXACTLY')
   const bulk = args.argc === at + 3 && args.is(at + 2, 'BULK')

@@ -1,153 +1,78 @@
 /** The commands of Redis 8.12 for members that expire; `member-expiry.ts` runs them. */
+import { lowerCase } from '../../../shared/bytes/ascii.ts'
 import { type Command, command, oneKey } from '../../../shared/command/command.ts'
 import type { NodeContext } from '../../subsystems.ts'
 
+const KIND = { group: 'set', since: '8.12.0' } as const
+const MEMBERS = 'members=MEMBERS (nummembers:integer member...)'
+const WRITE = {
+  ...KIND,
+  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
+  keys: oneKey('RW', 'update'),
+}
+
+/** As the names say, P stands for milliseconds, and AT for a Unix time. */
+function expire(name: string, time: string, summary: string): Command<NodeContext> {
+  const [seconds, relative, inErrors] = [!name.startsWith('SP'), !name.endsWith('AT'), lowerCase(name)]
+  return command<NodeContext>({
+    ...WRITE,
+    name,
+    arity: -6,
+    summary: `Makes members of a set expire ${summary}.`,
+    syntax: `key ${time} condition=[NX|XX|GT|LT] ${MEMBERS}`,
+    flags: ['write', 'fast'],
+    run: (ctx, args) =>
+      ctx.node.lazyCode.memberExpiry().expireMembers(ctx, args, seconds, relative, inErrors),
+  })
+}
+
+function tell(name: string, summary: string): Command<NodeContext> {
+  const [seconds, relative] = [!name.startsWith('SP'), name.endsWith('TTL')]
+  return command<NodeContext>({
+    ...KIND,
+    name,
+    arity: -5,
+    summary: `Tells ${summary}: -1 without expiry, -2 if it is missing.`,
+    complexity: 'O(N) for N members given.',
+    syntax: `key ${MEMBERS}`,
+    flags: ['readonly', 'fast'],
+    tips: relative ? ['nondeterministic_output'] : [],
+    keys: oneKey('RO', 'access'),
+    run: (ctx, args) => ctx.node.lazyCode.memberExpiry().replyTimes(ctx, args, seconds, relative),
+  })
+}
+
 const saddex = command<NodeContext>({
+  ...WRITE,
   name: 'SADDEX',
-  group: 'set',
-  since: '8.12.0',
   arity: -5,
   summary: 'Puts members into a set, with one condition and one expiry for all.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
   syntax:
     'key condition=[MNX|MXX] expiration=[EX seconds:integer|PX milliseconds:integer|' +
-    'EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL] ' +
-    'members=MEMBERS (nummembers:integer member...)',
+    `EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL] ${MEMBERS}`,
   flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'update'),
   run: (ctx, args) => ctx.node.lazyCode.memberExpiry().addMembers(ctx, args),
 })
 
-const sexpire = command<NodeContext>({
-  name: 'SEXPIRE',
-  group: 'set',
-  since: '8.12.0',
-  arity: -6,
-  summary: 'Makes members of a set expire after some seconds.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
-  syntax: 'key seconds:integer condition=[NX|XX|GT|LT] members=MEMBERS (nummembers:integer member...)',
-  flags: ['write', 'fast'],
-  keys: oneKey('RW', 'update'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().expireMembers(ctx, args, true, true, 'sexpire'),
-})
-
-const sexpireat = command<NodeContext>({
-  name: 'SEXPIREAT',
-  group: 'set',
-  since: '8.12.0',
-  arity: -6,
-  summary: 'Makes members of a set expire at a time given in Unix seconds.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
-  syntax:
-    'key unix-time-seconds:unix-time condition=[NX|XX|GT|LT] ' +
-    'members=MEMBERS (nummembers:integer member...)',
-  flags: ['write', 'fast'],
-  keys: oneKey('RW', 'update'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().expireMembers(ctx, args, true, false, 'sexpireat'),
-})
-
-const spexpire = command<NodeContext>({
-  name: 'SPEXPIRE',
-  group: 'set',
-  since: '8.12.0',
-  arity: -6,
-  summary: 'Makes members of a set expire after some milliseconds.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
-  syntax: 'key milliseconds:integer condition=[NX|XX|GT|LT] members=MEMBERS (nummembers:integer member...)',
-  flags: ['write', 'fast'],
-  keys: oneKey('RW', 'update'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().expireMembers(ctx, args, false, true, 'spexpire'),
-})
-
-const spexpireat = command<NodeContext>({
-  name: 'SPEXPIREAT',
-  group: 'set',
-  since: '8.12.0',
-  arity: -6,
-  summary: 'Makes members of a set expire at a time given in Unix milliseconds.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
-  syntax:
-    'key unix-time-milliseconds:unix-time condition=[NX|XX|GT|LT] ' +
-    'members=MEMBERS (nummembers:integer member...)',
-  flags: ['write', 'fast'],
-  keys: oneKey('RW', 'update'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().expireMembers(ctx, args, false, false, 'spexpireat'),
-})
-
 const spersist = command<NodeContext>({
+  ...WRITE,
   name: 'SPERSIST',
-  group: 'set',
-  since: '8.12.0',
   arity: -5,
   summary: 'Keeps members of a set from expiring.',
-  complexity: 'O(M*log(N)) for M members given and N that have an expiry.',
-  syntax: 'key members=MEMBERS (nummembers:integer member...)',
+  syntax: `key ${MEMBERS}`,
   flags: ['write', 'fast'],
-  keys: oneKey('RW', 'update'),
   run: (ctx, args) => ctx.node.lazyCode.memberExpiry().persistMembers(ctx, args),
-})
-
-const sttl = command<NodeContext>({
-  name: 'STTL',
-  group: 'set',
-  since: '8.12.0',
-  arity: -5,
-  summary: 'Tells how many seconds each member has left: -1 without expiry, -2 if it is missing.',
-  complexity: 'O(N) for N members given.',
-  syntax: 'key members=MEMBERS (nummembers:integer member...)',
-  flags: ['readonly', 'fast'],
-  keys: oneKey('RO', 'access'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().replyTimes(ctx, args, true, true),
-})
-
-const spttl = command<NodeContext>({
-  name: 'SPTTL',
-  group: 'set',
-  since: '8.12.0',
-  arity: -5,
-  summary: 'Tells how many milliseconds each member has left: -1 without expiry, -2 if it is missing.',
-  complexity: 'O(N) for N members given.',
-  syntax: 'key members=MEMBERS (nummembers:integer member...)',
-  flags: ['readonly', 'fast'],
-  keys: oneKey('RO', 'access'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().replyTimes(ctx, args, false, true),
-})
-
-const sexpiretime = command<NodeContext>({
-  name: 'SEXPIRETIME',
-  group: 'set',
-  since: '8.12.0',
-  arity: -5,
-  summary: 'Tells when each member expires, in Unix seconds: -1 without expiry, -2 if it is missing.',
-  complexity: 'O(N) for N members given.',
-  syntax: 'key members=MEMBERS (nummembers:integer member...)',
-  flags: ['readonly', 'fast'],
-  keys: oneKey('RO', 'access'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().replyTimes(ctx, args, true, false),
-})
-
-const spexpiretime = command<NodeContext>({
-  name: 'SPEXPIRETIME',
-  group: 'set',
-  since: '8.12.0',
-  arity: -5,
-  summary: 'Tells when each member expires, in Unix milliseconds: -1 without expiry, -2 if it is missing.',
-  complexity: 'O(N) for N members given.',
-  syntax: 'key members=MEMBERS (nummembers:integer member...)',
-  flags: ['readonly', 'fast'],
-  keys: oneKey('RO', 'access'),
-  run: (ctx, args) => ctx.node.lazyCode.memberExpiry().replyTimes(ctx, args, false, false),
 })
 
 export const expiryCommands: Command<NodeContext>[] = [
   saddex,
-  sexpire,
-  sexpireat,
-  sexpiretime,
+  expire('SEXPIRE', 'seconds:integer', 'after some seconds'),
+  expire('SEXPIREAT', 'unix-time-seconds:unix-time', 'at a time given in Unix seconds'),
+  tell('SEXPIRETIME', 'when each member expires, in Unix seconds'),
   spersist,
-  spexpire,
-  spexpireat,
-  spexpiretime,
-  spttl,
-  sttl,
+  expire('SPEXPIRE', 'milliseconds:integer', 'after some milliseconds'),
+  expire('SPEXPIREAT', 'unix-time-milliseconds:unix-time', 'at a time given in Unix milliseconds'),
+  tell('SPEXPIRETIME', 'when each member expires, in Unix milliseconds'),
+  tell('SPTTL', 'how many milliseconds each member has left'),
+  tell('STTL', 'how many seconds each member has left'),
 ]

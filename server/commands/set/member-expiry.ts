@@ -4,9 +4,9 @@
  * SPEXPIREAT for the members that really changed.
  */
 import type { Args } from '../../../shared/resp/args.ts'
-import { wrongArity } from '../../../shared/resp/errors.ts'
+import { errors, wrongArity } from '../../../shared/resp/errors.ts'
 import type { NodeContext } from '../../subsystems.ts'
-import { type } from '../../values/type-numbers.ts'
+import { type, typeOf } from '../../values/type-numbers.ts'
 import { allowed, readExpireOptions } from '../hash/expire-fields.ts'
 import { FieldExpiry } from '../hash/field-expiry.ts'
 import { firstField } from '../hash/field-list.ts'
@@ -48,6 +48,7 @@ export function expireMembers(
   relative: boolean,
   name: string,
 ): void {
+  if (refusesType(ctx, args)) return
   const at = readFieldTime(ctx, args, 2, seconds, relative, name)
   const options = at < 0 ? null : readExpireOptions(ctx, args, EXPIRE_FORM)
   if (options === null) return
@@ -79,27 +80,27 @@ export function expireMembers(
 }
 
 export function persistMembers(ctx: NodeContext, args: Args): void {
-  const first = firstField(ctx, args, 2, 'MEMBERS')
+  const first = refusesType(ctx, args) ? 0 : firstField(ctx, args, 2, 'MEMBERS')
   const ref = first === 0 ? -1 : writeMembers(ctx, args, first, args.argc)
   if (ref === -1) return
   const { reply } = ctx
   const { sets } = ctx.values
   const { buf, off, len } = args
   if (ref !== 0) sets.open(ctx.db)
-  let hasChanged = false
+  const done: Uint8Array[] = []
   reply.array(args.argc - first)
   for (let i = first; i < args.argc; i++) {
     if (ref === 0 || !sets.contains(buf, off[i]!, len[i]!)) reply.integer(MISSING)
     else if (sets.expiry === 0) reply.integer(NO_EXPIRY)
     else {
       setExpiry(sets, buf, off[i]!, len[i]!, 0)
-      hasChanged = true
+      done.push(args.view(i))
       reply.integer(CHANGED)
     }
   }
-  if (!hasChanged) return
+  if (done.length === 0) return
   ctx.db.retime(sets.nextExpiry())
-  ctx.changed(args, 1, 's', 'spersist')
+  tell(ctx, args, 'spersist', done)
 }
 
 export function replyTimes(ctx: NodeContext, args: Args, seconds: boolean, relative: boolean): void {
@@ -143,23 +144,31 @@ export function addMembers(ctx: NodeContext, args: Args): void {
     tellRemoved(ctx, args, removed)
     return reply.integer(removed.length > 0 ? 1 : 0)
   }
+  // 0 would mean no expiry.
+  const wanted = isTimed ? Math.max(at, 1) : 0
+  const keepsTimes = !isTimed && expiry.word
+  const hasOtherTime = (): boolean => !keepsTimes && sets.expiry !== wanted
+  const due = members.filter(member => !exists(member) || hasOtherTime())
+  if (due.length === 0) return reply.integer(0)
   if (ref === 0) createSet(ctx, args, first, members.length)
   else if (isTimed) demandTimes(sets)
   if (isTimed) sets.makeTimed()
-  else sets.expect(members.length)
-  const changed: Uint8Array[] = []
-  for (const member of members) {
-    sets.add(member, 0, member.length)
-    if (!isTimed && (expiry.word || sets.expiry === 0)) continue
-    setExpiry(sets, member, 0, member.length, isTimed ? Math.max(at, 1) : 0)
-    changed.push(member)
+  else sets.expect(due.length)
+  const [changed, retimed]: [Uint8Array[], Uint8Array[]] = [[], []]
+  for (const member of due) {
+    const isNew = sets.add(member, 0, member.length)
+    const isRetimed = sets.contains(member, 0, member.length) && hasOtherTime()
+    if (isNew || isRetimed) changed.push(member)
+    if (!isRetimed) continue
+    setExpiry(sets, member, 0, member.length, wanted)
+    retimed.push(member)
   }
-  ctx.changed(args, 1, 's', 'sadd')
-  ctx.logAs('SADD')?.arg(args, 1).words(members)
-  if (isTimed) tellTimes(ctx, args, changed, at)
-  else if (changed.length > 0) {
+  tell(ctx, args, 'sadd', changed)
+  ctx.logAs('SADD')?.arg(args, 1).words(due)
+  if (isTimed) tellTimes(ctx, args, retimed, at)
+  else if (retimed.length > 0) {
     ctx.db.retime(sets.nextExpiry())
-    ctx.logAs('SPERSIST')?.arg(args, 1).text('MEMBERS').number(changed.length).words(changed)
+    ctx.logAs('SPERSIST')?.arg(args, 1).text('MEMBERS').number(retimed.length).words(retimed)
   }
   reply.integer(1)
 }
@@ -183,12 +192,24 @@ function readAddOptions(
   return members && { first: members.first, end: members.end, mustExist }
 }
 
+/** Another type is reported before a fault in the arguments. True after that error reply. */
+function refusesType({ db, reply }: NodeContext, args: Args): boolean {
+  if (db.peek(args, 1) === 0 || typeOf(db.records.meta) === type.set) return false
+  reply.error(errors.wrongType)
+  return true
+}
+
+function tell(ctx: NodeContext, args: Args, event: string, members: readonly Uint8Array[]): void {
+  ctx.changed(args, 1, 's', event)
+  ctx.dirty += members.length - 1
+  if (ctx.events.membersWanted) ctx.events.fieldsNoted(ctx.db.index, args.view(1), event, members)
+}
+
 /** These members of the open set now expire at that time. */
 function tellTimes(ctx: NodeContext, args: Args, members: readonly Uint8Array[], at: number): void {
   if (members.length === 0) return
   ctx.db.retime(ctx.values.sets.nextExpiry())
-  ctx.changed(args, 1, 's', 'sexpire')
-  ctx.dirty += members.length - 1
+  tell(ctx, args, 'sexpire', members)
   ctx.logAs('SPEXPIREAT')?.arg(args, 1).number(at).text('MEMBERS').number(members.length).words(members)
 }
 
@@ -197,8 +218,7 @@ function tellRemoved(ctx: NodeContext, args: Args, members: readonly Uint8Array[
   if (members.length === 0) return
   const isEmpty = ctx.values.sets.length() === 0
   if (isEmpty) ctx.db.remove()
-  ctx.changed(args, 1, 's', 'srem')
-  ctx.dirty += members.length - 1
+  tell(ctx, args, 'srem', members)
   if (isEmpty) ctx.event(args, 1, 'g', 'del')
   ctx.logAs('SREM')?.arg(args, 1).words(members)
 }

@@ -1,12 +1,12 @@
 /**
  * Runs ZMOVE, BZMOVE and ZMOVEMEMBER. The members are copied, leave the source, and then enter the
- * destination, which is the order of the notifications too.
+ * destination. The notifications of a new destination, the source and the destination follow in that order.
  *
  * They are logged as a removal and a ZADD, which every replica understands; Redis logs the request. Moving
  * more than 1 GiB at once is refused.
  */
 import { Args } from '../../../shared/resp/args.ts'
-import { errors } from '../../../shared/resp/errors.ts'
+import { errors, wrongArity } from '../../../shared/resp/errors.ts'
 import type { ServerContext } from '../../engine/context.ts'
 import { readBlockTimeout } from '../../engine/waiting/block-timeout.ts'
 import { LP_EMPTY } from '../../values/packed/listpack.ts'
@@ -31,7 +31,8 @@ interface Items {
 }
 
 export function runZmove(ctx: ServerContext, args: Args): void {
-  const isRange = args.is(3, 'BYSCORE') && args.argc >= 6
+  const isRange = args.is(3, 'BYSCORE')
+  if (isRange && args.argc < 6) return ctx.reply.error(wrongArity('zmove'))
   const selection = isRange ? new ScoreRange() : endAt(args, 3)
   if (selection === null) return ctx.reply.error(errors.syntax)
   if (selection instanceof ScoreRange && !selection.read(args, 4, 5))
@@ -113,7 +114,8 @@ function readMembers(args: Args): { first: number; end: number; mustExist: boole
   const conditions = new Set<boolean>()
   let [first, end] = [0, 0]
   for (let i = 3; i < args.argc; i++) {
-    if (args.is(i, 'NX') || args.is(i, 'XX')) conditions.add(args.is(i, 'XX'))
+    const isXx = args.is(i, 'XX')
+    if ((isXx || args.is(i, 'NX')) && !conditions.has(isXx)) conditions.add(isXx)
     else if (args.is(i, 'MEMBERS') && first === 0 && i + 1 < args.argc) {
       const count = args.long(i + 1)
       if (!(count >= 1)) return 'ERR Number of members must be a positive integer'
@@ -155,7 +157,7 @@ function moveSelection(ctx: ServerContext, args: Args, selection: Selection, mos
     ?.arg(args, 1)
     .number(from)
     .number(from + count - 1)
-  finishMove(ctx, args, items, isRange ? 'zremrangebyscore' : selection, count === length)
+  finishMove(ctx, args, items, isRange ? 'zrem' : selection, count === length)
 }
 
 /** Null when they are too large. */
@@ -185,9 +187,6 @@ function copyItems(zsets: SortedSets, { from, count }: RankRange, isReversed: bo
 function finishMove(ctx: ServerContext, args: Args, items: Items, event: string, wereAll: boolean): void {
   const { db, reply } = ctx
   if (wereAll) db.remove()
-  ctx.changed(args, 1, 'z', event)
-  ctx.dirty += items.members.argc - 1
-  if (wereAll) ctx.event(args, 1, 'g', 'del')
   const { buf, off, len, argc: count } = items.members
   const { zsets } = ctx.values
   if (db.writeAgain(args, 2) === 0) {
@@ -212,5 +211,8 @@ function finishMove(ctx: ServerContext, args: Args, items: Items, event: string,
     reply.bulk(buf, off[i]!, len[i]!)
     reply.double(score)
   }
+  ctx.changed(args, 1, 'z', event)
+  ctx.dirty += count - 1
+  if (wereAll) ctx.event(args, 1, 'g', 'del')
   if (hasChanged) ctx.alsoChanged(db, args, 2, 'z', 'zadd')
 }

@@ -12,7 +12,7 @@ import type { SortedSets } from '../../values/sorted-set/sorted-set.ts'
 import { TYPE_BITS, TYPE_SHIFT, type } from '../../values/type-numbers.ts'
 import type { Values } from '../../values/values.ts'
 
-const EXPIRING_SOURCE = 'ERR a set with members that expire cannot be an input of this command'
+const EXPIRING_SOURCE = 'ERR operation not supported on a set with member expirations'
 
 export class Source {
   weight: number

@@ -10,11 +10,12 @@ import type { ReadRequest } from '../../values/stream/read-options.ts'
 import type { Streams } from '../../values/stream/stream.ts'
 import { StreamId } from '../../values/stream/stream-id.ts'
 
-/** Upper bounds in bytes: on the headers of the reply and of a stream, and on the two numbers of CLAIM. */
-const [HEADERS_BYTES, CLAIM_BYTES] = [16, 40]
+/** The bytes of `*2` and of `:0`, with their line ends. */
+const SHORT_LINE = 4
 
 /**
- * The COUNT of each stream; 0 for one that has entries for the reply, but no room.
+ * The COUNT of each stream; 0 for those that follow when the reply is full. It is full once it has reached
+ * MAXSIZE, so the last entry exceeds that. As in Redis, an open array has no header yet.
  * @param ids after which entries are wanted; with a group, null for its new ones
  */
 export function countsWithin(
@@ -24,22 +25,26 @@ export function countsWithin(
   ids: readonly (StreamId | null)[],
 ): number[] {
   const { streams } = ctx.values
-  const { keyAt, most, maxCount, maxSize, claimIdle } = request
-  let [entries, bytes, isFull] = [0, HEADERS_BYTES, false]
+  const { keyAt, groupAt, most, maxCount, maxSize } = request
+  let [entries, bytes] = [0, 0]
+  const isFull = (): boolean => entries === maxCount || (entries > 0 && bytes >= maxSize)
   return ids.map((id, k) => {
+    if (isFull()) return 0
     if (ctx.db.peek(args, keyAt + k) === 0) return most
     streams.open(ctx.db)
+    const before = bytes
+    bytes += (ctx.reply.resp3 ? 0 : SHORT_LINE) + bulkBytes(args.len[keyAt + k]!)
     let count = 0
-    for (const size of sizesOf(streams, args, request, id, ctx.now)) {
-      if (count === most) break
-      if (count === 0) bytes += HEADERS_BYTES + bulkBytes(args.len[keyAt + k]!)
-      bytes += size + (claimIdle >= 0 ? CLAIM_BYTES : 0)
-      // The first entry is sent whatever its size, or a reader could never get past it.
-      isFull ||= entries === maxCount || (entries > 0 && bytes > maxSize)
-      if (isFull) return count
+    for (const size of sizesOf(streams, args, request, id, ctx)) {
+      // Redis names such a stream without entries, so that a history would look complete.
+      if (count === 0 && isFull()) return 0
+      if (count === most || isFull()) break
+      bytes += size
       entries++
       count++
     }
+    const isNamed = count > 0 || (groupAt > 0 && id !== null)
+    bytes = isNamed ? bytes + digits(count) + 3 : before
     return count || most
   })
 }
@@ -50,23 +55,26 @@ function* sizesOf(
   { buf, off, len }: Args,
   { groupAt, claimIdle, most, maxCount }: ReadRequest,
   after: StreamId | null,
-  now: number,
+  { now, reply }: ServerContext,
 ): Generator<number> {
   const { cursor, own } = streams
   const pendingSize = (ref: number): number => {
     const id = streams.pendingId(ref)
-    return cursor.find(id) ? entryBytes(cursor) : HEADERS_BYTES + bulkBytes(id.toString().length)
+    if (cursor.find(id)) return entryBytes(cursor)
+    return SHORT_LINE + bulkBytes(id.toString().length) + (reply.resp3 ? '_\r\n' : '*-1\r\n').length
   }
   const from = new StreamId()
   if (groupAt > 0) streams.findGroup(buf, off[groupAt]!, len[groupAt]!)
   if (after === null) streams.readDelivered(from)
   else from.set(after)
-  if (after === null && claimIdle >= 0)
+  const claims = after === null && claimIdle >= 0
+  if (claims)
     for (const ref of streams.deliveredUntil(now - claimIdle, Math.min(most, maxCount + 1)).refs)
-      yield pendingSize(ref)
+      yield pendingSize(ref) + `:${now - streams.deliveredAt(ref)}\r\n:${streams.deliveries(ref)}\r\n`.length
   if (!from.increment()) return
   if (groupAt === 0 || after === null) {
-    for (cursor.start(from, null, false); cursor.next();) yield entryBytes(cursor)
+    for (cursor.start(from, null, false); cursor.next();)
+      yield entryBytes(cursor) + (claims ? 2 * SHORT_LINE : 0)
   } else if (streams.findConsumer(buf, off[groupAt + 1]!, len[groupAt + 1]!) !== 0) {
     own.find(from)
     for (let ref = own.current; ref !== 0; ref = own.next()) yield pendingSize(ref)

@@ -63,7 +63,8 @@ export function readRequest(ctx: ServerContext, args: Args, isGroup: boolean): R
       if (!isGroup) return fail(ctx, onlyGroups('NOACK'))
       request.noAck = true
     } else if ((args.is(i, 'MAXCOUNT') || args.is(i, 'MAXSIZE')) && more > 0) {
-      const limit = Number(args.int64(i + 1))
+      const limit = args.long(i + 1)
+      if (Number.isNaN(limit)) return fail(ctx, errors.notInteger)
       if (limit <= 0) return fail(ctx, `ERR ${args.keyword(i)} must be a positive integer`)
       request[args.is(i++, 'MAXSIZE') ? 'maxSize' : 'maxCount'] = limit
     } else return fail(ctx, errors.syntax)

@@ -130,25 +130,26 @@ function serve(
   const ready: (IdleEntries | null)[] = []
   let next = Number.POSITIVE_INFINITY
   let consumer = 0
-  for (let k = 0; k < keyCount; k++) {
+  // Once the reply is full, the remaining streams do not even get the consumer.
+  for (let k = 0; k < keyCount && counts?.[k] !== 0; k++) {
     db.writeAgain(args, keyAt + k)
     // A single stream is still open from `readIds`.
     if (keyCount > 1) openGroup(ctx, args, streams, groupAt)
     consumer = openConsumer(ctx, args, streams, keyAt + k, groupAt + 1, log)
     streams.readDelivered(at)
     const most = counts?.[k] ?? request.most
-    const wantsNew = wanted[k] === null && most > 0
+    const wantsNew = wanted[k] === null
     const idle = findIdle(streams, wantsNew ? request.claimIdle : -1, most, ctx.now)
     const delivers = wantsNew && (idle.refs.length > 0 || hasBehind(streams, at))
     if (!delivers || request.noAck) log.consumer(args, keyAt + k, groupAt, groupAt + 1)
-    ready.push(delivers || (wanted[k] !== null && most > 0) ? idle : null)
+    ready.push(delivers || !wantsNew ? idle : null)
     next = Math.min(next, idle.next)
   }
-  const served = keyCount - ready.filter(idle => idle === null).length
+  const served = ready.filter(idle => idle !== null).length
   if (served === 0) return next
   if (reply.resp3) reply.map(served)
   else reply.array(served)
-  for (let k = 0; k < keyCount; k++) {
+  for (let k = 0; k < ready.length; k++) {
     const idle = ready[k]!
     if (idle === null) continue
     if (keyCount > 1) {

@@ -41,8 +41,8 @@ test('a role is no user', () => {
 })
 
 test.each([
-  ['SETROLE reader >secret', /SETROLE modifier '>secret': A role has only permissions/],
-  ['SETROLE reader +set role=writer', /A role has only permissions/],
+  ['SETROLE reader >secret', /SETROLE modifier '>secret': Syntax error/],
+  ['SETROLE reader +set role=writer', /Syntax error/],
   ['SETROLE a,b +get', /can't contain commas/],
   ['SETUSER u role=reader,none', /'role=none': The specified ACL role does not exist/],
   ['SETUSER u role=reader,', /Syntax error/],
@@ -84,7 +84,7 @@ test.each([
   ['user u role=none', /role=none' of the user 'u'/],
   ['role r +get\nrole r +set', /Duplicate role 'r' found on line 2/],
   ['role', /f:1: the line requires a role name/],
-  ['role r on', /f:1: A role has only permissions/],
+  ['role r on', /f:1: Syntax error/],
 ])('the file %j is refused', (text, error) => {
   expect(new Users(table).load(text, 'f')).toMatch(error)
 })
@@ -94,4 +94,12 @@ test('a role that another shard has deleted allows nothing, and does not spoil t
   users.load('role r +get\nuser u role=r', 'f')
   users.delete([roleKey('r')])
   expect([users.get('u')!.mayRun('get'), users.load(users.lines().join('\n'), 'f')]).toEqual([false, null])
+})
+
+test('rules may name what only Redis 8.12 and Valkey 9.2 have, and are kept', () => {
+  const room = new ServerRoom()
+  const rules = '-@pathhash +phget -backup|seal -config|info'
+  expect(room.say(`ACL SETROLE r +@all ${rules}`)).toBe('+OK')
+  expect(room.say('ACL LIST')).toContain(rules)
+  expect(room.say('ACL SETROLE r -phgte')).toContain('Unknown command')
 })

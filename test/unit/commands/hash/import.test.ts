@@ -1,4 +1,4 @@
-/* HIMPORT, by the reference of Redis 8.10. */
+/* HIMPORT, as in Redis 8.10. */
 import { expect, test } from 'vitest'
 import { ServerRoom } from '../server-room.ts'
 
@@ -10,6 +10,13 @@ test('it replaces a hash as a whole, and is logged in commands that every replic
     '+OK ["id" "7" "born" "1879" "town" "Ulm"] :-1',
   )
   expect(room.logged()).toEqual(['MULTI', 'DEL k', 'HSET k id 7 born 1879 town Ulm', 'EXEC'])
+})
+
+test('a hash that replaces another is no new key', () => {
+  const room = new ServerRoom()
+  const events = room.listen('KEAno')
+  room.pipeline('HIMPORT PREPARE p f', 'HIMPORT SET k p 1', 'HIMPORT SET k p 2', 'HIMPORT SET l p 3')
+  expect(events().join().replaceAll('0 ', '')).toBe('new k,hset k,overwritten k,hset k,new l,hset l')
 })
 
 test.each([

@@ -17,8 +17,9 @@ test('its replies, notifications and errors', () => {
   expect(events()).toEqual(['0 bless k', '0 unbless k'])
   for (const line of ['SET none NO-EVICT', 'CLEAR none NO-EVICT', 'GET none'])
     expect(room.say(`BLESS ${line}`)).toBe('-ERR no such key')
-  for (const line of ['SET k X', 'SCAN 0 X', 'SCAN 0 NO-EVICT COUNT 0', 'SCAN 0 NO-EVICT MATCH *'])
+  for (const line of ['SET k X', 'SCAN 0 X', 'SCAN 0 NO-EVICT MATCH *'])
     expect(room.say(`BLESS ${line}`)).toBe('-ERR syntax error')
+  expect(room.say('BLESS SCAN 0 NO-EVICT COUNT 0')).toContain('out of range')
 })
 
 test('a user cannot change the blessing of a key that it may only read', () => {

@@ -148,7 +148,7 @@ describe('LMOVEM', () => {
     expect(move('text b LEFT LEFT')).toMatch(/^-WRONGTYPE/)
     expect(move('a text LEFT LEFT COUNT 2 OBO')).toMatch(/^-WRONGTYPE/)
     expect(list('a')).toBe('[1 2]')
-    expect(say('BLMOVEM a b LEFT LEFT x COUNT 2 OBO')).toBe('-ERR timeout is not a float or out of range')
+    expect(say('BLMOVEM a b LEFT LEFT x COUNT 2')).toBe('-ERR timeout is not a float or out of range')
     expect(say('BLMOVEM a b LEFT LEFT -1')).toBe('-ERR timeout is negative')
     expect(say('BLMOVEM a b LEFT LEFT 0 COUNT 2')).toBe('-ERR syntax error')
   })

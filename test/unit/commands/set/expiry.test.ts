@@ -1,4 +1,4 @@
-/* Members that expire, by the reference of Redis 8.12. */
+/* Members that expire, as in Redis 8.12. */
 import { expect, test } from 'vitest'
 import { FieldExpireCycle } from '../../../../server/keyspace/expiry/field-expire-cycle.ts'
 import { ServerRoom } from '../server-room.ts'
@@ -130,6 +130,8 @@ test.each([
 
 test.each([
   ['SEXPIRE text 5 MEMBERS 1 a', 'WRONGTYPE'],
+  ['SEXPIRE text x MEMBERS 1 a', 'WRONGTYPE'],
+  ['SPERSIST text MEMBERS 2 a', 'WRONGTYPE'],
   ['SEXPIRE s -1 MEMBERS 1 a', 'must be >= 0'],
   ['SEXPIRE s 5 FIELDS 1 a', 'unknown argument: FIELDS'],
   ['SEXPIRE s 5 NX XX MEMBERS 1 a', 'Multiple condition flags'],
@@ -138,12 +140,35 @@ test.each([
   ['SPERSIST s FIELDS 1 a', 'MEMBERS is missing'],
   ['SADDEX s EX 5 KEEPTTL MEMBERS 1 a', 'Only one of EX'],
   ['SADDEX s MNX MXX MEMBERS 1 a', 'Only one of MXX'],
-  ['ZUNIONSTORE out 2 t s', 'members that expire'],
+  ['ZUNIONSTORE out 2 t s', 'not supported on a set with member expirations'],
 ])('%s is refused', (line, error) => {
   const room = filled()
   room.logged()
   expect(room.say(line)).toContain(error)
   expect(room.logged()).toEqual([])
+})
+
+test('a SADDEX that changes nothing answers 0, and is neither logged nor told', () => {
+  const room = filled()
+  const events = room.listen()
+  room.logged()
+  const same = ['MEMBERS 1 a', 'MXX KEEPTTL MEMBERS 2 a b', `PXAT ${room.now + 90_000} MEMBERS 1 b`]
+  expect(same.map(rest => room.say(`SADDEX s ${rest}`))).toEqual([':0', ':0', ':0'])
+  expect([room.logged(), events()]).toEqual([[], []])
+})
+
+test.each([
+  ['SADDEX s MEMBERS 4 a b c c', 'sadd|1:b,1:c'],
+  ['SADDEX s EX 90 MEMBERS 2 a b', 'sadd|1:a sexpire|1:a'],
+  ['SEXPIRE s 0 MEMBERS 2 a c', 'srem|1:a'],
+  ['SPERSIST s MEMBERS 3 a b x', 'sexpired|1:x spersist|1:b'],
+])('%s names the members that it changes', (request, told) => {
+  const room = filled()
+  const listener = room.connect()
+  room.server.store.set([['notify-keyspace-events', 'Ss']])
+  room.say('SUBSCRIBE __subkeyspace@0__:s', listener)
+  room.say(request)
+  expect(room.heard(listener).match(/\w+\|\S+/g)).toEqual(told.split(' '))
 })
 
 test('members are deleted without a command, which is logged and told', () => {

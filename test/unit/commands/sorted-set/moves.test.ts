@@ -19,21 +19,26 @@ const MOVES = [
     'BZMOVE s new MAX 0 COUNT 9',
     'd 4 c 3 b 2 a 1',
     ' | c 3 b 9 | a 1 b 2 c 3 d 4',
-    'zpopmax s,del s,zadd new',
+    'new new,zpopmax s,del s,zadd new',
   ],
-  ['ZMOVE s t BYSCORE (1 3', 'b 2 c 3', 'a 1 d 4 | b 2 c 3 | ', 'zremrangebyscore s,zadd t'],
-  ['ZMOVE s t BYSCORE 3 +inf COUNT 1', 'c 3', 'a 1 b 2 d 4 | c 3 b 9 | ', 'zremrangebyscore s'],
+  ['ZMOVE s t BYSCORE (1 3', 'b 2 c 3', 'a 1 d 4 | b 2 c 3 | ', 'zrem s,zadd t'],
+  ['ZMOVE s t BYSCORE 3 +inf COUNT 1', 'c 3', 'a 1 b 2 d 4 | c 3 b 9 | ', 'zrem s'],
   ['ZMOVEMEMBER s t MEMBERS 4 d x a d', 'd 4 a 1', 'b 2 c 3 | a 1 c 3 d 4 b 9 | ', 'zrem s,zadd t'],
   ['ZMOVEMEMBER s t NX MEMBERS 2 a b', 'a 1', 'b 2 c 3 d 4 | a 1 c 3 b 9 | ', 'zrem s,zadd t'],
   ['ZMOVEMEMBER s t MEMBERS 3 a b NX XX', 'b 2', 'a 1 c 3 d 4 | b 2 c 3 | ', 'zrem s,zadd t'],
-  ['ZMOVEMEMBER t new MEMBERS 3 b c b', 'b 9 c 3', 'a 1 b 2 c 3 d 4 |  | c 3 b 9', 'zrem t,del t,zadd new'],
+  [
+    'ZMOVEMEMBER t new MEMBERS 3 b c b',
+    'b 9 c 3',
+    'a 1 b 2 c 3 d 4 |  | c 3 b 9',
+    'new new,zrem t,del t,zadd new',
+  ],
 ]
 
 test.each(['128', '0'].flatMap(entries => MOVES.map(row => [...row, entries])))(
   '%s, also as its log replays it (%#)',
   (request, reply, after, told, entries) => {
     const [room, replica] = [filled(entries), new ServerRoom()]
-    const events = room.listen()
+    const events = room.listen('KEAn')
     expect(bare(room.say(request))).toBe(reply)
     expect(events().join().replaceAll('0 ', '')).toBe(told)
     const logged = room.logged()
@@ -56,13 +61,14 @@ test.each([
   ['BZMOVE text text MIN 0', 'WRONGTYPE'],
   ['ZMOVEMEMBER s text MEMBERS 1 a', 'WRONGTYPE'],
   ['ZMOVE s t MIN COUNT 0', 'greater than 0'],
-  ['ZMOVE s t BYSCORE 1', 'syntax'],
+  ['ZMOVE s t BYSCORE 1', 'wrong number'],
+  ['ZMOVEMEMBER s t XX MEMBERS 1 a XX', 'syntax'],
   ['ZMOVE s t BYSCORE 1 x', 'not a float'],
   ['BZMOVE s t BYSCORE 1 2 0', 'syntax'],
   ['BZMOVE s t MIN -1', 'negative'],
   ['ZMOVEMEMBER s t MEMBERS 2 a', 'must match'],
   ['ZMOVEMEMBER s t MEMBERS 1 a b', 'syntax'],
-  ['ZMOVEMEMBER s t NX NX NX', 'MEMBERS is missing'],
+  ['ZMOVEMEMBER s t NX NX NX', 'syntax'],
   ['ZMOVEMEMBER s t NX MEMBERS 1 a XX', 'not compatible'],
 ])('%s changes nothing', (request, reply) => {
   const room = filled('128')

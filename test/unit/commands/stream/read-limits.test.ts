@@ -1,4 +1,4 @@
-/* MAXCOUNT and MAXSIZE, by the reference of Redis 8.10. */
+/* MAXCOUNT and MAXSIZE, as in Redis 8.10. */
 import { expect, test } from 'vitest'
 import { ServerRoom } from '../server-room.ts'
 
@@ -22,7 +22,8 @@ test.each([
   ['COUNT 2 MAXCOUNT 4', 'a 1 2 b 1 2'],
   ['COUNT 1 MAXCOUNT 9', 'a 1 b 1 c 1'],
   ['MAXSIZE 1', 'a 1'],
-  ['MAXSIZE 450', 'a 1 2 3'],
+  ['MAXSIZE 407', 'a 1 2 3'],
+  ['MAXSIZE 408', 'a 1 2 3 4'],
   ['MAXSIZE 100000 MAXCOUNT 1', 'a 1'],
 ])('%s limits the whole reply, and only that is delivered', (options, expected) => {
   const room = filled()
@@ -36,7 +37,9 @@ test.each([
 test('a history that has no room is left out, because an empty one would look complete', () => {
   const room = filled()
   room.say('XREADGROUP GROUP g x COUNT 2 STREAMS a b > >')
-  expect(read(room, 'XREADGROUP GROUP g x MAXCOUNT 2 STREAMS a b c 0 0 0')).toBe('a 1 2 c')
+  expect(read(room, 'XREADGROUP GROUP g x MAXCOUNT 2 STREAMS a b c 0 0 0')).toBe('a 1 2')
+  expect(read(room, 'XREADGROUP GROUP g x MAXSIZE 280 STREAMS a b c 0 0 0')).toBe('a 1 2')
+  expect(room.say('XINFO CONSUMERS c g')).toBe('[]')
 })
 
 test('claimed entries count, and come first', () => {
@@ -58,7 +61,7 @@ test('they hold for a client that has waited', () => {
 
 test.each([
   ['MAXCOUNT 0', 'MAXCOUNT must be a positive integer'],
-  ['MAXSIZE x', 'MAXSIZE must be a positive integer'],
+  ['MAXSIZE x', 'value is not an integer or out of range'],
   ['MAXCOUNT 2 COUNT 3', 'MAXCOUNT must be greater than or equal to COUNT'],
 ])('%s is refused', (options, error) => {
   expect(filled().say(`XREAD ${options} STREAMS a 0`)).toBe(`-ERR ${error}`)
