@@ -65,11 +65,14 @@ type RareCommand =
   | 'runArinfo'
   | 'runBitop'
   | 'runCopy'
+  | 'runHgetex'
   | 'runHrandfield'
+  | 'runHsetex'
   | 'runFailover'
   | 'runHotkeysGet'
   | 'runHotkeysStart'
   | 'runMemoryScan'
+  | 'runMsetex'
   | 'runPfselftest'
   | 'runRestoreChunk'
   | 'runRestoreFinish'
@@ -130,6 +133,8 @@ export interface LazyCode {
   }
   proxy(): { runProxy: Run }
   rare(): Record<RareCommand, Run> & {
+    addMany(ctx: NodeContext, args: Args, isUnique: boolean): void
+    addOne(ctx: NodeContext, args: Args, isUnique: boolean): void
     answerRestore(ctx: NodeContext, args: Args): boolean
     moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void
     runBitfield(ctx: NodeContext, args: Args, readOnly: boolean): void
