@@ -63,6 +63,9 @@ export class CallTimer {
   private stoppedAt: number
   /** Microseconds that all commands have taken since the last `takeSpent`. */
   private spent: number
+  /** The client that has ended the last call, and `spent` when it began to pay. */
+  private payer: Client | null
+  private paid: number
   /** A script is calling the commands: the time between them belongs to the script. */
   inScript: boolean
   /** The running command was called by a script and is timed. */
@@ -87,6 +90,8 @@ export class CallTimer {
     this.startedAt = 0
     this.stoppedAt = 0
     this.spent = 0
+    this.payer = null
+    this.paid = 0
     this.inScript = false
     this.timed = false
   }
@@ -130,6 +135,7 @@ export class CallTimer {
    */
   end(entry: CommandEntry, client: Client, args: Args, brief: boolean, made: number): void {
     if (this.inScript) return this.endInScript(entry, client, args, brief)
+    if (client !== this.payer) this.charge(client)
     const work = args.argc + ((args.end - args.start + made) >>> 8)
     if (brief && this.shares && work < WORK_PER_LOOK) {
       this.work -= work
@@ -199,8 +205,18 @@ export class CallTimer {
   /** Returns the microseconds that commands took since the last call. */
   takeSpent(): number {
     const { spent } = this
-    this.spent = 0
+    this.charge(null)
+    this.spent = this.paid = 0
     return spent
+  }
+
+  /** A run that several clients share goes to the last of them, which evens out over many runs. */
+  private charge(next: Client | null): void {
+    if (this.payer !== null) {
+      this.payer.usec += this.spent - this.paid
+      this.paid = this.spent
+    }
+    this.payer = next
   }
 
   /**

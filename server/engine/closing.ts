@@ -122,6 +122,7 @@ export class Closing {
     if (client.has(clientState.monitor)) server.monitors.remove(client)
     engine.clientEviction.forget(client)
     server.clients.remove(client)
+    server.usage.bill(client, server.keyspace.state.now)
     server.buffers.weigh(client)
   }
 }

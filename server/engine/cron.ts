@@ -58,14 +58,16 @@ export class Cron {
 
   private checkClients(now: number): void {
     this.clientsAt = now
-    const { clients, settings } = this.server
+    const { clients, host, settings, usage } = this.server
     const idleMs = settings.timeoutSeconds * 1000
     for (const client of clients.byId.values()) {
+      usage.bill(client, now)
       if (client.softLimitSince > 0) this.engine.closing.checkOutput(client)
       // Only its proxy knows whether a routed client uses other shards.
       if (idleMs > 0 && !client.has(NEVER_IDLE) && !client.link?.isRouted)
         this.closeIfIdle(client, idleMs, now)
     }
+    usage.forget(now, name => host.users.get(name) !== undefined)
     this.server.buffers.weighAll()
     freeSpares()
     this.engine.clientEviction.check()

@@ -29,6 +29,7 @@ import { CallLogs } from '../observability/call-log.ts'
 import { HotKeys } from '../observability/hot-keys.ts'
 import { LatencyMonitor } from '../observability/latency.ts'
 import { Monitors } from '../observability/monitors.ts'
+import { Usage } from '../observability/usage.ts'
 import type { ClusterMessages, Graphs, Scripts, ServerLinks } from './above.ts'
 import { HeapRoom } from './admission/heap-room.ts'
 import { Pauses } from './admission/pauses.ts'
@@ -127,6 +128,7 @@ export class Server {
   readonly damage: Damage
   readonly stats: Stats
   readonly rates: Rates
+  readonly usage: Usage = new Usage()
   readonly monitors: Monitors
   readonly callLogs: CallLogs
   readonly hotKeys: HotKeys

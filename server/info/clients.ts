@@ -1,6 +1,25 @@
 /** INFO clients. */
-import { field, gauge, type InfoField } from '../../shared/info/field.ts'
+import { counter, field, gauge, type InfoField, rows } from '../../shared/info/field.ts'
+import type { Account } from '../observability/usage.ts'
 import type { Subject } from './subject.ts'
+
+/** So many clients have metrics: those that have taken the most time. */
+const HEAVIEST = 20
+
+function usageBy(kind: string, read: (server: Subject['server']) => Account[]): InfoField<Subject> {
+  const counts = { command_seconds: 1e6, commands: 1, input_bytes: 1, output_bytes: 1 }
+  return rows<Subject, Account>({
+    read: s => read(s.server),
+    labels: ({ user, name, host }) => ({ user, ...(kind === 'client' && { client: name, address: host }) }),
+    metrics: Object.entries(counts).map(([what, unit], at) =>
+      counter(
+        `holdfast_${kind}_${what}_total`,
+        `By ${kind}: ${what.replace('_', ' ')}.`,
+        a => a.counts[at]! / unit,
+      ),
+    ),
+  })
+}
 
 export const CLIENTS: readonly InfoField<Subject>[] = [
   field(
@@ -66,6 +85,13 @@ export const CLIENTS: readonly InfoField<Subject>[] = [
       'holdfast_client_buffer_budget_bytes',
       'The memory for clients beside maxmemory; 0 without a budget.',
     ),
+  ),
+  usageBy('user', ({ usage }) => [...usage.users.values()]),
+  // Clients are named only to those who have the token.
+  usageBy('client', ({ store, usage }) =>
+    store.bool('control-anonymous-reads')
+      ? []
+      : [...usage.clients.values()].sort((a, b) => b.counts[0] - a.counts[0]).slice(0, HEAVIEST),
   ),
 ]
 

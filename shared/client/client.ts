@@ -261,6 +261,8 @@ export class Client {
   bytesIn: number
   bytesOut: number
   commandsRun: number
+  /** Microseconds that its commands have taken. */
+  usec: number
   /** Log offset after the client's last change. */
   logged: number
   /** Whether its replies wait for a quorum (CLIENT QUORUM); null: as the server's mode says. */
@@ -320,6 +322,7 @@ export class Client {
     this.bytesIn = 0
     this.bytesOut = 0
     this.commandsRun = 0
+    this.usec = 0
     this.logged = 0
     this.quorumWrites = null
     this.awaited = -1

@@ -57,7 +57,7 @@ interface Place {
 /** The members and `holdfast doctor` send these. Those of cluster mode fail on one server too. */
 const OF_DEPLOYMENT = new Set(
   wordsOf(`cluster asking replconf sync psync proxy quorum deployment site replicaof slaveof failover hotkeys
-    memory|scan`),
+    latency|clients memory|scan`),
 )
 const NO_CLUSTER = /^#!.*[=,]no-cluster\b/
 

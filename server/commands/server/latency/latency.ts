@@ -2,6 +2,7 @@
 import { command } from '../../../../shared/command/command.ts'
 import { helpCommand } from '../../../../shared/command/help.ts'
 import type { ServerContext } from '../../../engine/context.ts'
+import { latencyClients } from './latency-clients.ts'
 import { latencyDoctor } from './latency-doctor.ts'
 import { latencyGraph } from './latency-graph.ts'
 import { latencyHistogram } from './latency-histogram.ts'
@@ -26,5 +27,6 @@ export const latency = command<ServerContext>({
     latencyHistogram,
     latencyReset,
     latencyDoctor,
+    latencyClients,
   ],
 })
