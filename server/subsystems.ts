@@ -78,6 +78,8 @@ type RareCommand =
   | 'runXautoclaim'
   | 'runXcfgset'
   | 'runXclaim'
+  | 'runXinfoConsumers'
+  | 'runXinfoGroups'
   | 'runXpending'
   | 'runXsetid'
 
