@@ -135,6 +135,7 @@ export interface LazyCode {
     answerRestore(ctx: NodeContext, args: Args): boolean
     moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void
     runBitfield(ctx: NodeContext, args: Args, readOnly: boolean): void
+    tellFailovers(ctx: NodeContext, lines: string[]): void
   }
   readLimits(): {
     countsWithin(

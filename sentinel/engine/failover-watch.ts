@@ -24,6 +24,9 @@ export const notObserved: FailoverObserver = {
   handedOver() {},
 }
 
+/** A primary that thaws may answer once more, and be replaced all the same within this time. */
+const RELAPSE_MS = 2000
+
 /** A master as the last step left it; times are the core's, in ms. */
 interface Seen {
   master: Master
@@ -31,7 +34,9 @@ interface Seen {
   since: number
   host: string
   port: number
+  /** Since when the primary is silent, and when it last counted as down. */
   availableAt: number
+  downAt?: number
   /** Whether our failover, if there is one, is a handover. */
   isPlanned?: boolean
 }
@@ -68,8 +73,10 @@ export class FailoverWatch {
       if (seen.isPlanned) this.observer.handedOver(name)
       seen.host = host
       seen.port = port
+      seen.downAt = -Infinity
     }
-    seen.availableAt = lastAvailTime
+    if (now - (seen.downAt ?? -Infinity) > RELAPSE_MS) seen.availableAt = lastAvailTime
+    if (primary.sdown) seen.downAt = now
     if (seen.state === failoverState) return
     if (seen.state !== 'none') this.observer.failoverPhase(seen.state, (now - seen.since) / 1000)
     seen.isPlanned =

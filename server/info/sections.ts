@@ -1,5 +1,6 @@
 /** All INFO fields of the server, in the sections and the order of INFO. */
 
+import type { InfoField } from '../../shared/info/field.ts'
 import type { Section } from '../../shared/info/info.ts'
 import { BACKUP } from './backup.ts'
 import { COMMANDS, ERRORS, KEYSPACE, LATENCIES } from './calls.ts'
@@ -7,7 +8,6 @@ import { CERTIFICATES } from './certificates.ts'
 import { CLIENTS } from './clients.ts'
 import { CLUSTER } from './cluster.ts'
 import { DEPLOYMENT } from './deployment.ts'
-import { FAILOVERS } from './failovers.ts'
 import { HEALTH } from './health.ts'
 import { MEMORY } from './memory.ts'
 import { MODULES } from './modules.ts'
@@ -21,6 +21,11 @@ import { SITE } from './site.ts'
 import { DEBUG, STATS } from './stats.ts'
 import type { Subject } from './subject.ts'
 import { THREAD_TIMES, THREADS } from './threads.ts'
+
+const FAILOVERS: InfoField<Subject> = {
+  tell: ({ context }, lines) => context.node.lazyCode.rare().tellFailovers(context, lines),
+  families: [],
+}
 
 export const SECTIONS: readonly Section<Subject>[] = [
   { title: 'Server', usual: true, fields: [...SERVER, ...SHARING] },

@@ -160,7 +160,7 @@ export class Performer {
     const { commit } = this.shell.server.confirmation
     this.shell.lostWrites.hear(beat)
     if (this.shell.replication.history.id !== beat.replid) return
-    this.shell.replication.wiring.failovers.heartbeat()
+    this.shell.replication.wiring.failovers.heartbeat(beat.stalledMs)
     commit.advance(beat.commit)
     this.shell.replication.wiring.catchUp.hear(beat.end)
     this.shell.retention.keepFrom(beat.needed)

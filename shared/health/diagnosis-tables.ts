@@ -58,18 +58,13 @@ export function tablesOf(diagnosis: Diagnosis): Table[] {
       server,
       window: windowOf(backup),
     })),
-    table(
-      'Failovers',
-      'that a running server has seen; clients also need time to reconnect',
-      failovers,
-      row => ({
-        when: moment(row.at),
-        from: row.from,
-        to: row.to,
-        'writes stopped': `${row.precision} ${duration(row.stoppedMs * 1000)}`,
-        cause: CAUSES[row.cause],
-      }),
-    ),
+    table('Failovers', 'that a running server has seen', failovers, row => ({
+      when: moment(row.at),
+      from: row.from,
+      to: row.to,
+      'writes stopped': `${row.precision} ${duration(row.stoppedMs * 1000)}`,
+      cause: CAUSES[row.cause],
+    })),
     ofCommands('Housekeeping', 'commands that servers, sentinels and tools send', diagnosis.housekeeping),
   ]
 }

@@ -46,9 +46,9 @@ test('another primary is told with the silence of the old one, a master monitore
     switched: (name, silence) => told.push(`${name} ${silence}`),
   })
   const [state] = load(['sentinel monitor m 10.0.0.1 6379 2'])
-  const at = (now: number, port: number, lastAvailTime: number) => {
+  const at = (now: number, port: number, lastAvailTime: number, sdown = false) => {
     const master = state.masters.get('m')!
-    master.primary = { ...master.primary, port, lastAvailTime }
+    master.primary = { ...master.primary, port, lastAvailTime, sdown }
     watch.stepped(state, [], now)
   }
   at(1000, 6379, 900)
@@ -57,9 +57,14 @@ test('another primary is told with the silence of the old one, a master monitore
   at(2700, 6380, 2700)
   at(3000, 6379, 3000)
   expect(told).toEqual(['m 1.7', 'm 0.3'])
+  // It thaws, and answers once more.
+  at(13_000, 6379, 3000, true)
+  at(13_100, 6379, 13_100)
+  at(13_500, 6380, 13_500)
+  expect(told.at(-1)).toBe('m 10.5')
   state.masters.set('m', { ...state.masters.get('m')! })
-  at(4000, 6381, 4000)
-  expect(told).toHaveLength(2)
+  at(14_000, 6381, 14_000)
+  expect(told).toHaveLength(3)
 })
 
 test.each([
