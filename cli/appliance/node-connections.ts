@@ -38,8 +38,8 @@ export class NodeConnections {
       if (node) this.locked.delete(node)
       const session = await Session.connect(address, target)
       if (node && !(await mayAsk(session, node))) await this.logIn(session, node)
-      // A growth to shards lists the clients that do not use the URL, and knows ours by their names.
-      if (node?.kind === 'server') await session.request(['CLIENT', 'SETNAME', 'holdfast-up'])
+      // A growth to shards and a rotation list clients, and know ours by their names.
+      if (node) await session.request(['CLIENT', 'SETNAME', 'holdfast-up'])
       return session
     }
     this.loginsFor = loginsFor

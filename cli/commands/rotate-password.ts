@@ -26,6 +26,7 @@ import { expectOwnPrimary } from '../core/sites/refusal.ts'
 import { outputsOf, replaceSecrets } from '../init/rotation.ts'
 import { allShare, directiveOf, roleOf, standbyOf, unreached } from '../jobs/settings/everywhere.ts'
 import { checkedPassword, passwordOnStdin, randomPassword } from '../jobs/settings/new-password.ts'
+import { oldLoginsAt } from '../jobs/settings/old-logins.ts'
 import {
   addPasswords,
   inspect,
@@ -70,7 +71,14 @@ export async function rotatePassword(argument: string | undefined, flags: Rotate
     if (finishes && !flags.force) {
       // A proxy with `logins-from` has the login of a node, which may get the new one only in this run.
       if (await isInUse(plan)) await expectProxies(op, plan)
-      steps.push({ what: 'Check that no proxy has an old one.', take: () => expectProxies(op, plan) })
+      const losing = plan.processes.filter(
+        each => hasOld(each) && (plan.isFirst || each.hashes.has(DEFAULT_USER)),
+      )
+      if (op.dryRun) await expectClients(plan, losing)
+      steps.push({
+        what: 'Check that no proxy or client has an old one.',
+        take: () => expectProxies(op, plan).then(() => expectClients(plan, losing)),
+      })
     }
     if (finishes) steps.push({ what: 'Remove the old passwords.', take: () => removePasswords(plan) })
     const unsaved = op.dryRun || (await attempt(step(plan, () => [])))
@@ -166,6 +174,21 @@ async function expectProxies(op: Operation, { absent, isFirst, members, processe
   }
   const way = 'Restart them with the new password, or add --force.'
   await op.until(look, { waitMs: PROXY_WAIT_MS, gaveUp: lack => `The old password stays. ${lack} ${way}` })
+}
+
+/** An open connection stays logged in, so its application would notice only when it connects again. */
+async function expectClients(plan: Plan, losing: readonly Process[]): Promise<void> {
+  const { clients, unchecked } = await oldLoginsAt(plan, losing)
+  if (unchecked.length > 0)
+    warn(`These cannot tell which password their clients have: ${unchecked.join(', ')}.`)
+  if (clients.length === 0) return
+  const [stays, login] = plan.isFirst
+    ? ['Clients without a password are still let in.', 'without the new one']
+    : ['The old password stays.', 'with it']
+  throw new Mistake(
+    `${stays} These clients are connected ${login}, and could not connect again: ${clients.join(', ')}. ` +
+      'Restart them with the new password, or add --force.',
+  )
 }
 
 /** One that reads the file of a sentinel which is away goes on with the nodes' secret. */

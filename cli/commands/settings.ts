@@ -17,7 +17,7 @@ export function addSettings(program: Command): void {
   const command = tool(program, 'rotate-password', summary, '0 done, 1 otherwise')
     .argument('[target]', 'sentinels, a node of a cluster, or a server without either')
     .option('--finish', 'also remove the old passwords')
-    .option('--force', 'finish even if a proxy still has the old password')
+    .option('--force', 'finish even if a proxy or a client still has the old password')
     .option(
       '--files <directory>',
       'an output of init, which gets the new secrets; may be repeated (default: those here)',

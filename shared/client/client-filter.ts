@@ -1,13 +1,14 @@
 /**
  * The filters of CLIENT LIST and CLIENT KILL, which select connections. They are those of Valkey 9: a
- * connection must meet all of them, and each except MAXAGE and IDLE has an opposite (NOT-...). Redis 8 has
+ * connection must meet all of them, and each outside `ONE_SIDED` has an opposite (NOT-...). Redis 8 has
  * some of them: KILL those up to MAXAGE with a single ID, LIST only TYPE and ID. If a filter is repeated, the
  * last one counts, except that IDs are added up.
  */
+import { CERTIFICATE, proofOf } from '../acl/log-in.ts'
 import type { CommandContext } from '../command/context.ts'
 import type { Args } from '../resp/args.ts'
 import { errors } from '../resp/errors.ts'
-import type { Client } from './client.ts'
+import { type Client, clientState } from './client.ts'
 import { CAPABILITIES, capabilities, clientFlags, FLAG_LETTERS } from './describe.ts'
 import { clientClassArg } from './filter.ts'
 
@@ -84,7 +85,13 @@ const READERS: Record<string, Reader> = {
 }
 
 /** These have no opposite. */
-const DURATIONS: Record<string, Reader> = {
+const ONE_SIDED: Record<string, Reader> = {
+  // Only Holdfast has it. It tests a hash, so it is for users who may read the hashes anyway.
+  'OTHER-PASSWORD'({ client: self, host }, args, i) {
+    if (!host.users.get(self.user)?.mayRun('acl|getuser')) return 'NOPERM this filter needs ACL GETUSER'
+    const spared = [args.text(i), CERTIFICATE]
+    return client => !client.has(clientState.unauthenticated) && !spared.includes(proofOf(client))
+  },
   MAXAGE: lasting('maxage', client => client.createdAt),
   IDLE: lasting('idle', client => client.lastInteraction),
 }
@@ -129,7 +136,7 @@ export class ClientFilter {
     }
     const name = args.keyword(i)
     const opposite = isOpposite(args, i)
-    const reader = READERS[opposite ? name.slice(4) : name] ?? (opposite ? undefined : DURATIONS[name])
+    const reader = READERS[opposite ? name.slice(4) : name] ?? (opposite ? undefined : ONE_SIDED[name])
     if (reader === undefined) return errors.syntax
     const test = reader(ctx, args, i + 1)
     if (typeof test === 'string') return test
@@ -180,5 +187,5 @@ function isOpposite(args: Args, i: number): boolean {
 function isWord(args: Args, i: number): boolean {
   if (i + 1 === args.argc) return false
   const name = args.keyword(i).replace(/^NOT-/, '')
-  return name === 'ID' || name === 'SKIPME' || name in READERS || name in DURATIONS
+  return name === 'ID' || name === 'SKIPME' || name in READERS || name in ONE_SIDED
 }

@@ -6,6 +6,9 @@ const SENTINEL_NAME = /^sentinel-.{1,8}-(?:cmd|pubsub)$/
 /** The name of a connection on which another member of a sync set sends its requests. */
 export const MEMBER_NAME = 'quorum-member'
 
+/** A sentinel gives it to the connection on which a proxy reports. */
+export const PROXY_NAME = 'holdfast-proxy'
+
 export function isPeer(client: Pick<Client, 'name'>): boolean {
   return client.name === MEMBER_NAME || isSentinel(client)
 }

@@ -2,6 +2,7 @@
 import { admitsProof, CERTIFICATE, proofOf } from '../../../shared/acl/log-in.ts'
 import { hashOf } from '../../../shared/acl/user.ts'
 import { latin1Bytes } from '../../../shared/bytes/text.ts'
+import { PROXY_NAME } from '../../../shared/client/peers.ts'
 import { command } from '../../../shared/command/command.ts'
 import { PROXY_REPORTS, type ProxyLogin, readProxyDetails } from '../../../shared/replication/briefing.ts'
 import { NO_SUCH_MASTER } from '../../core/admin/queries.ts'
@@ -43,6 +44,7 @@ export const sentinelProxy = command<SentinelContext>({
       return ctx.reply.error('ERR Invalid address or state of a proxy')
     const details = args.argc === 8 ? readProxyDetails(args.text(7)) : null
     if (args.argc > 7 && details === null) return ctx.reply.error('ERR Invalid details of a proxy')
+    ctx.client.name ||= PROXY_NAME
     // Others are briefed all the same, since that is no secret.
     if (mayReport(ctx, master, { host, port }))
       noteProxy(sentinel.state, master, { host, port, report, details, login: loginOf(ctx) }, sentinel.now())

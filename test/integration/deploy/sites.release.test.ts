@@ -74,7 +74,7 @@ test('the drill of the manual, then a first password, and a start of the active 
   for (const block of disaster) await run(block)
   await succeed('rotate-password --data east', { HOLDFAST_NEW_PASSWORD: 'first' })
   expect(await connect(`redis://127.0.0.1:${ports[17101]}`).get('order')).toBe('42')
-  await succeed('rotate-password --data east --finish', { HOLDFAST_NEW_PASSWORD: 'first' })
+  await succeed('rotate-password --data east --finish --force', { HOLDFAST_NEW_PASSWORD: 'first' })
   for (const port of Object.values(ports))
     await expect(connect(`redis://127.0.0.1:${port}`, { enableReadyCheck: false }).ping()).rejects.toThrow(
       'NOAUTH',
@@ -122,7 +122,7 @@ test('a standby gets TLS, passwords, users, settings, functions and indexes, and
     out: expect.stringContaining('last write'),
     err: expect.stringMatching(/still answers.*add --force/s),
   })
-  for (const more of ['', ' --finish'])
+  for (const more of ['', ' --finish --force'])
     await succeed(`rotate-password --data a${more}`, { HOLDFAST_NEW_PASSWORD: 'new' })
 
   await stopB()

@@ -43,7 +43,9 @@ test('it runs the first example, returns after its death, and is left out if its
   await expect.poll(() => said.out).toContain('the proxy is started again')
   await expect.poll(() => isFree(port)).toBe(false)
   expect(await visit()).toBe('2\n')
-  expect((await holdfast('status', '--data', 'plain')).out).toContain(`proxy ${url}: running`)
+  expect((await holdfast('status', '--data', 'plain')).out).toMatch(
+    new RegExp(`proxy +127.0.0.1:${port} +up`),
+  )
   kill('plain/appliance.pid')
   await expect
     .poll(async () => (await holdfast('down', '--data', 'plain')).code === 0 && isFree(port))
@@ -69,11 +71,14 @@ test('with TLS, it follows a failover after the passwords have changed and the s
     return redis.on('error', () => {})
   }
   await expect(open().incr('n')).rejects.toThrow('NOAUTH')
-  expect(await open('old').incr('n')).toBe(1)
-  for (const more of [[], ['--finish']]) {
-    const rotation = launch(['rotate-password', '--data', 'closed', ...more], { input: 'new one' })
-    expect(await rotation.ended).toMatchObject({ code: 0 })
-  }
+  const old = open('old')
+  expect(await old.incr('n')).toBe(1)
+  const rotate = (...more: string[]) =>
+    launch(['rotate-password', '--data', 'closed', ...more], { input: 'new one' }).ended
+  expect(await rotate()).toMatchObject({ code: 0 })
+  expect((await rotate('--finish')).err).toContain(`again: 127.0.0.1:${old.stream.localPort} (ioredis). `)
+  await old.quit()
+  expect(await rotate('--finish')).toMatchObject({ code: 0 })
   for (const n of [1, 2, 3]) kill(`closed/sentinel-${n}/pid`)
   await untilHealthy('--data', 'closed')
   const redis = open('new one')

@@ -103,6 +103,8 @@ export async function rotatePassword(scene: Scene, operator: Operator): Promise<
     proxy.unit.config = config
     await restart(scene, proxy)
   }
+  for (const writer of scene.writers) writer.hangUp()
+  await scene.bed.sleep(100)
   await operator.change(finish, typing)
   scene.revoked.push(['default', scene.formerPassword])
   scene.formerPassword = null

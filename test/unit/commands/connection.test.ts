@@ -180,6 +180,16 @@ describe('CLIENT', () => {
     expect(say('CLIENT LIST TYPE master')).toBe('$0\r\n\r\n')
   })
 
+  it('lists those with another password only for a user who may read the hashes', () => {
+    const other = room.connect()
+    const list = () => say(`CLIENT LIST SKIPME YES OTHER-PASSWORD ${'0'.repeat(64)}`)
+    expect(list()).toContain('id=2 ')
+    other.set(clientState.unauthenticated)
+    expect(list()).not.toContain('id=2 ')
+    client.user = 'nobody'
+    expect(list()).toContain('NOPERM')
+  })
+
   it('lists by the filters of Valkey 9, and by their opposites', () => {
     const ids = (filters: string) =>
       [...say(`CLIENT LIST ${filters}`).matchAll(/^id=(\d+)/gm)].map(match => Number(match[1]))
