@@ -107,6 +107,7 @@ export function sentinelRoutes(app: FastifyInstance, api: SentinelApi): void {
     access,
     name => sampler.examinees(masterNamed(look(), name)),
     async name => new Map(await sampler.verdicts(look)).get(masterNamed(look(), name).name)!,
+    name => look().sentinel.journals.get(masterNamed(look(), name).name),
   )
   app.get(
     '/health',

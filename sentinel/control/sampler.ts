@@ -47,7 +47,9 @@ export class SentinelSampler extends Sampler {
   /** By the name of the master. */
   async verdicts(look: () => Subject): Promise<[name: string, verdict: Verdict][]> {
     const { state } = this.sentinel
-    const [views] = await Promise.all([this.peers.ask(state, this.secure()), this.refresh()])
+    const roles = () =>
+      [...state.masters.values()].map(master => `${addressOf(master.primary)} ${master.failoverState}`)
+    const [views] = await Promise.all([this.peers.ask(state, this.secure()), this.refresh(roles)])
     const sources = {
       where: hostAndPort(state.announceIp || 'localhost', state.announcePort || state.port),
       info: parseInfo(infoLines(HEALTH, look()).join('\n')),

@@ -54,7 +54,7 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
   app.addHook('onClose', async () => sampler.close())
   seriesRoute(app, sampler)
   const verdict = async () => {
-    await sampler.refresh()
+    await sampler.refresh(() => members().flatMap(node => (node.isPrimary ? nameOf(node) : [])))
     return clusterVerdict(peers.cluster, node => sampler.answer(nameOf(node)), peers.proxies.list())
   }
   diagnosisRoute(
@@ -62,6 +62,7 @@ export function peerRoutes(app: FastifyInstance, peers: Peers): void {
     peers.access,
     () => members().map(node => ({ where: nameOf(node), open: answerMs => open(peers, node, answerMs) })),
     verdict,
+    () => peers.journal?.kept,
   )
   const schema = {
     summary: 'What each node has last said about itself, by host:port; null where it has said nothing.',

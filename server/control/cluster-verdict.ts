@@ -6,7 +6,7 @@ import type { Fields } from '../../shared/health/fields.ts'
 import { type Heard, LAG_LIMITS } from '../../shared/health/observation.ts'
 import { reports } from '../../shared/health/process.ts'
 import { replicaRow, type Seen, serverRow } from '../../shared/health/report.ts'
-import { type Outlook, outlookOf } from '../../shared/health/roster.ts'
+import { loginOf, type Outlook, outlookOf } from '../../shared/health/roster.ts'
 import { distinctProxies } from '../../shared/health/shard-proxies.ts'
 import { type Problem, problem, type Verdict, verdictOf } from '../../shared/health/verdict.ts'
 import { count } from '../../shared/health/words.ts'
@@ -66,5 +66,5 @@ export function clusterVerdict(
     ...(open.length > 0 ? [problem('open-slots', null, `Slots are open at ${listed(open)}.`)] : []),
     ...primaries.filter(node => node.slotCount === 0).map(idle),
   ])
-  return { ...verdict, ...outlookOf(clusterRoster(cluster.shards, proxies)) }
+  return { ...verdict, ...outlookOf(clusterRoster(cluster.shards, proxies)), ...loginOf(nodes.map(heard)) }
 }

@@ -17,6 +17,7 @@ export const DEPLOYMENT: readonly InfoField<Subject>[] = [
   field('deployment_min_replicas', ({ context, server }) =>
     context.node.deployment.id ? server.settings.minReplicasToWrite || null : null,
   ),
+  field('deployment_password', s => (s.server.host.users.passwordNeeded ? 1 : null)),
   field('deployment_plain_links', ({ context, server: { store } }) => {
     const value = store.text('encrypt-links')
     return context.node.deployment.id && value !== 'yes' && !store.bool('tls-replication') ? value : null

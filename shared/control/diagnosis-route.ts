@@ -5,6 +5,7 @@
 import type { FastifyInstance } from 'fastify'
 import { type Diagnosis, diagnose } from '../health/diagnosis.ts'
 import type { Verdict } from '../health/verdict.ts'
+import type { KeptJournal } from '../journal/recorder.ts'
 import { type Access, hasToken } from './access.ts'
 import { flag, integer, list, shape, text } from './answers.ts'
 import { STATE } from './api.ts'
@@ -42,6 +43,7 @@ export function diagnosisRoute(
   access: Access,
   serversOf: (master?: string) => Examinee[],
   verdictOn: (master?: string) => Promise<Verdict>,
+  journalOf: (master?: string) => KeptJournal | undefined,
 ): void {
   // Equal requests share one examination.
   const running = new Map<string, Promise<Diagnosis>>()
@@ -59,7 +61,8 @@ export function diagnosisRoute(
           examine(servers, { showsData, scanMs, patienceMs: PATIENCE_MS })
             .then(async examined => {
               const { problems, notes } = await verdictOn(query.master)
-              return diagnose(examined, Date.now(), [...problems, ...notes])
+              const events = journalOf(query.master)?.journal.entries
+              return diagnose(examined, Date.now(), [...problems, ...notes], events)
             })
             .finally(() => running.delete(key)),
       )

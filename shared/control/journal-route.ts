@@ -1,6 +1,7 @@
 /** GET /journal, in both processes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { ofFlushes } from '../health/diagnosis.ts'
 import type { KeptJournal } from '../journal/recorder.ts'
 import { flag, integer, list, shape, text } from './answers.ts'
 import { STATE } from './api.ts'
@@ -20,7 +21,12 @@ const SCHEMA = {
     },
   },
   response: {
-    200: shape({ enabled: flag, showsData: flag, entries: list({ ...ENTRY, additionalProperties: true }) }),
+    200: shape({
+      enabled: flag,
+      showsData: flag,
+      entries: list({ ...ENTRY, additionalProperties: true }),
+      findings: list(shape({ severity: text, code: text, facts: text, remedy: text })),
+    }),
   },
 }
 
@@ -35,11 +41,19 @@ export function journalRoute(
       const { kept, showsData } = find(request, request.query.master)
       const refreshed = kept && new Promise<void>(resolve => kept.refresh(resolve))
       await Promise.race([refreshed, sleep(REFRESH_MS, null, { ref: false })])
-      const entries = (kept?.journal.entries ?? []).filter(
+      const all = kept?.journal.entries ?? []
+      // They name no client and no key.
+      const findings = [...ofFlushes(all, Date.now())]
+      const entries = all.filter(
         ({ kind, by }) => showsData || (by === undefined && (kind === 'failover' || kind === 'condition')),
       )
       reply.header('cache-control', 'no-store')
-      return { enabled: kept !== undefined, showsData, entries: entries.slice(-request.query.limit) }
+      return {
+        enabled: kept !== undefined,
+        showsData,
+        entries: entries.slice(-request.query.limit),
+        findings,
+      }
     },
   )
 }

@@ -58,7 +58,8 @@ export class Sampler {
   private readonly timer = beat.every(PERIOD_MS, () => this.tick())
   private askedAt = 0
   private ticks = 0
-  /** The questions with which an interest has begun. */
+  private roles = ''
+  /** The questions with which an interest has begun, or that have followed a change of roles. */
   private first: Promise<unknown> = Promise.resolve()
 
   /** @param sources returns the servers as they are now */
@@ -80,10 +81,18 @@ export class Sampler {
     return this.watched.get(address)?.info ?? null
   }
 
-  /** Resolves when the servers have been asked lately. */
-  async refresh(): Promise<void> {
-    this.noteInterest()
-    await this.first
+  /**
+   * Resolves when the servers have been asked lately, and since the last change of roles: an INFO from before
+   * a failover would contradict them.
+   * @param roles returns texts that change with them
+   */
+  async refresh(roles: () => string[]): Promise<void> {
+    for (let round = 0; round < 2; round++) {
+      const now = roles().join()
+      this.noteInterest(now !== this.roles)
+      this.roles = now
+      await this.first
+    }
   }
 
   /** Like `info`, with the reason for a lack of it. */
@@ -99,8 +108,8 @@ export class Sampler {
     return (this.watched.get(address)?.refusedAt ?? 0) > 0
   }
 
-  private noteInterest(): void {
-    if (Date.now() - this.askedAt > INTEREST_MS) this.first = Promise.all(this.tick(true))
+  private noteInterest(isOutdated = false): void {
+    if (isOutdated || Date.now() - this.askedAt > INTEREST_MS) this.first = Promise.all(this.tick(true))
     this.askedAt = Date.now()
   }
 
@@ -123,7 +132,7 @@ export class Sampler {
       if (!looked && overheard === undefined) watched.info = null
       if (!overheard?.info || overheard.at === 0 || overheard.at === watched.overheardAt) continue
       watched.overheardAt = overheard.at
-      if (looked) watched.info = fieldsOf(overheard.info)
+      if (looked) watched.info ??= fieldsOf(overheard.info)
       else this.take(watched, overheard.info)
     }
     for (const [address, watched] of this.watched) {

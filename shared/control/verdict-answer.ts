@@ -1,4 +1,5 @@
 /** A verdict as the API answers it. */
+import type { Outlook } from '../health/roster.ts'
 import type { Verdict } from '../health/verdict.ts'
 import { flag, integer, list, number, orNull, shape, text } from './answers.ts'
 
@@ -47,6 +48,7 @@ export const WHOLE_VERDICT: object = shape(
     ),
   },
   {
+    needs_password: { ...flag, description: 'The servers demand one of applications.' },
     site: shape({
       role: text,
       epoch: integer,
@@ -56,6 +58,10 @@ export const WHOLE_VERDICT: object = shape(
   },
 )
 
-export function verdictAnswer({ takesWrites, ...verdict }: Verdict): object {
-  return { ...verdict, takes_writes: takesWrites }
+export function verdictAnswer({
+  takesWrites,
+  needsPassword,
+  ...verdict
+}: Verdict & Partial<Outlook>): object {
+  return { ...verdict, takes_writes: takesWrites, needs_password: needsPassword }
 }

@@ -69,6 +69,7 @@ const RULES: { readonly [C in Code]?: Rule } = {
   'possible-loss': { anywhere: [...UNLED, 'no-leader', 'not-intact'] },
   'primary-down': { there: UNLINKED, anywhere: [...UNLED, 'no-leader'] },
   'no-leader': { anywhere: UNLED },
+  failover: { anywhere: ['primary-suspected', 'link-down', 'member-missing', 'fragile'] },
   'no-quorum': { anywhere: ['sentinel-down'] },
   'no-proxy': { anywhere: ['proxy-down', 'proxy-unready'] },
   'replica-down': ABSENT,
@@ -79,6 +80,7 @@ const RULES: { readonly [C in Code]?: Rule } = {
   syncing: { ...ABSENT, there: ['loading', 'aof-incomplete', ...UNLINKED] },
   loading: ABSENT,
   'link-down': { ...ABSENT, there: BEHIND },
+  'replica-suspected': { ...ABSENT, there: BEHIND },
   'member-missing': { anywhere: ['fragile'] },
 }
 

@@ -31,7 +31,7 @@ import {
 } from './observation.ts'
 import { ofLongCommand, ofProcess, ofSilence, reports, withStops } from './process.ts'
 import { isDown, type ReplicaRow, type Report, reportOf, rowAt } from './report.ts'
-import { deploymentRoster, type Outlook, outlookOf } from './roster.ts'
+import { deploymentRoster, loginOf, type Outlook, outlookOf } from './roster.ts'
 import { loweringQuorum, ofSinglePoints } from './single-points.ts'
 import { isPassive, oncePerSite, ownServers } from './site.ts'
 import { ofQuorumWrites } from './sync-set.ts'
@@ -50,10 +50,12 @@ const FORGET =
 
 const ROTATE = 'If it has missed a rotation, repeat "holdfast rotate-password --finish".'
 
-/** While the first holds, the remedy of the second would mislead: neither ends by itself then. */
+/** While the first holds, the remedies of the others would mislead. */
 const HIDES = new Map([
-  ['possible-loss', 'failover'],
-  ['not-founded', 'not-admitted'],
+  ['possible-loss', ['failover']],
+  ['not-founded', ['not-admitted']],
+  // The processes learn of the new primary one after the other.
+  ['failover', ['primary-is-replica', 'wrong-primary', 'sentinels-disagree']],
 ])
 
 export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMITS): Verdict & Outlook {
@@ -89,10 +91,11 @@ export function deploymentVerdict(all: Observation, limits: LagLimits = LAG_LIMI
     ...ofUpgrade(seen, report, roster),
   )
   problems.unshift(...ofHosts(roster, problems))
-  const hidden = problems.map(({ code }) => HIDES.get(code))
+  const hidden = problems.flatMap(({ code }) => HIDES.get(code) ?? [])
   return {
     ...verdictOf(problems.filter(({ code }) => !hidden.includes(code))),
     ...outlookOf(roster),
+    ...loginOf(seen.servers),
     ...(report.site && { site: report.site }),
   }
 }
@@ -144,7 +147,11 @@ function* ofPrimary(seen: Observation, report: Report): Problems {
     const text = cause ? `${cause}, so ${who} count it as down` : `answers here, but not to ${who}`
     yield problem('primary-suspected', where, `The primary ${where} ${text}.`, cause ? { remedy: '' } : {})
   }
-  if (seeing('failover_in_progress') > 0) yield problem('failover', null, 'A failover is in progress.')
+  // A sync set may elect its leader before the sentinels follow.
+  const { leader = null, state } = report.quorumWrites ?? {}
+  const isReplaced = primary.role === 'replica' && state === 'serving' && leader !== null
+  if (seeing('failover_in_progress') > 0 || (isReplaced && report.quorum.reachable))
+    yield problem('failover', null, 'A failover is in progress.')
 }
 
 function* ofFailover({ replicas }: Report): Problems {

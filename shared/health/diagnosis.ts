@@ -4,7 +4,7 @@
  */
 import { lowerCase, upperCase } from '../bytes/ascii.ts'
 import type { Cause } from './causes.ts'
-import type { Examinations } from './examination.ts'
+import { type Examinations, heaviest } from './examination.ts'
 import { CAUSES } from './failovers.ts'
 import {
   type Figures,
@@ -44,6 +44,11 @@ export interface Diagnosis extends Figures {
   readonly gaps: readonly string[]
 }
 
+/** What the rules read of an entry of the journal. */
+type Recorded = Readonly<Record<'at' | 'kind' | 'severity' | 'text', string> & { undo?: string | undefined }>
+
+export const NO_FIGURES = 'no figures at all.'
+
 type Symptoms = Generator<Symptom, void>
 
 const SLOW_USEC = { critical: 1_000_000, warning: 100_000 }
@@ -82,6 +87,7 @@ export function diagnose(
   examined: Examinations,
   now: number,
   problems: readonly Problem[] = reportedBy(examined),
+  journal: readonly Recorded[] = [],
 ): Diagnosis {
   const { servers, silent, showsData } = examined
   const figures = figuresOf(servers, now)
@@ -89,12 +95,13 @@ export function diagnose(
   const findings = [
     ...symptomsOf(problems),
     ...ofSilent(examined, problems),
+    ...ofFlushes(journal, now),
     ...ofDamage(examined),
     ...ofSlowCommands(figures, now).take(SHOWN.findings),
-    ...figures.servers.flatMap(server => [...ofLoad(server), ...ofEvictions(server)]),
+    ...figures.servers.flatMap(server => [...ofLoad(server, problems), ...ofEvictions(server)]),
     ...ofBigKeys(figures).take(SHOWN.findings),
     ...ofHotKeys(figures).take(SHOWN.findings),
-    ...ofFailovers(figures, now).take(SHOWN.findings),
+    ...ofFailovers(figures, now),
     ...ofHitRate(figures),
   ]
   return {
@@ -102,7 +109,7 @@ export function diagnose(
     showsData,
     findings: worstFirst(findings),
     gaps: [
-      ...silent.map(({ where }) => `${where}: no figures at all.`),
+      ...silent.map(({ where }) => `${where}: ${NO_FIGURES}`),
       ...servers.flatMap(({ where, gaps }) => (gaps.length === 0 ? [] : `${where}: ${gaps.join('; ')}.`)),
     ],
     ...figures,
@@ -118,6 +125,8 @@ export function diagnose(
 export function worstFirst(findings: readonly Symptom[]): Symptom[] {
   return findings.toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity))
 }
+
+const isRecent = (at: number, now: number): boolean => now - at < RECENT_MS
 
 const ago = (at: number, now: number): string => `${roughly(Math.max(0, Math.round((now - at) / 1000)))} ago`
 
@@ -137,6 +146,33 @@ export function symptomOf(problem: Problem): Symptom {
 export function withEffects(cause: Cause<Problem>): Symptom {
   const effects = cause.effects.map(each => ({ ...symptomOf(each), remedy: remedyBeneath(cause, each) }))
   return { ...symptomOf(cause), effects }
+}
+
+/** One finding for the flushes of the last hour that have deleted keys, until a restore has followed. */
+export function* ofFlushes(journal: readonly Recorded[], now: number): Symptoms {
+  const restored = journal.findLastIndex(({ kind, severity }) => kind === 'restore' && severity === 'info')
+  const flushes = journal
+    .slice(restored + 1)
+    .filter(
+      ({ kind, severity, at }) => kind === 'flush' && severity !== 'info' && isRecent(Date.parse(at), now),
+    )
+    .reverse()
+  if (flushes.length === 0) return
+  const told = flushes.slice(0, SHOWN.findings).map(({ at, text }) => `${ago(Date.parse(at), now)}, ${text}`)
+  const more = flushes.length - told.length
+  // Without --at, the flushes of all shards are undone together.
+  const { undo } = flushes[0]!
+  const command = flushes.length > 1 ? undo?.replace(/ --at [^ ]+/, '') : undo
+  const undoing = command ? `If that was a mistake, run "${command}". ` : ''
+  yield {
+    severity: 'warning',
+    code: 'flush',
+    facts: [
+      ...told,
+      ...(more > 0 ? [`The last hour had ${count(more, 'more flush', 'more flushes')}.`] : []),
+    ].join(' '),
+    remedy: `${undoing}"holdfast events --kind flush" names the client.`,
+  }
 }
 
 function* ofDamage({ servers }: Examinations): Symptoms {
@@ -166,7 +202,7 @@ function* ofSilent({ servers, silent }: Examinations, told: readonly Problem[]):
 }
 
 function* ofSlowCommands({ slow, commands, housekeeping }: Figures, now: number): Symptoms {
-  const recent = slow.filter(({ isRecent, ownUsec }) => isRecent && ownUsec >= HABIT.usec)
+  const recent = slow.filter(call => call.isRecent && call.ownUsec >= HABIT.usec)
   for (const [name, calls] of Map.groupBy(recent, ({ words }) => upperCase(words[0] ?? ''))) {
     const { usec, ownUsec, server, at, client, words } = calls[0]!
     const rows = [...commands, ...housekeeping].filter(row => row.command.split('|')[0] === lowerCase(name))
@@ -192,7 +228,7 @@ function* ofSlowCommands({ slow, commands, housekeeping }: Figures, now: number)
   }
 }
 
-function* ofLoad({ server, cpu, diskWaitMs }: ServerFigures): Symptoms {
+function* ofLoad({ server, cpu, diskWaitMs }: ServerFigures, told: readonly Problem[]): Symptoms {
   if (cpu !== null && cpu >= CPU_SHARE)
     yield {
       severity: 'warning',
@@ -200,7 +236,10 @@ function* ofLoad({ server, cpu, diskWaitMs }: ServerFigures): Symptoms {
       facts: `The main thread of ${server} uses ${percent(cpu)} of a core, so requests queue.`,
       remedy: 'Cut the commands that take the most time, pipeline requests, set io-threads, or add a shard.',
     }
-  if (diskWaitMs >= DISK_WAIT_MS)
+  const isDiskTold = told.some(
+    ({ address, code }) => address === server && /^disk-(slow|stalled)$/.test(code),
+  )
+  if (diskWaitMs >= DISK_WAIT_MS && !isDiskTold)
     yield {
       severity: 'warning',
       code: 'disk-wait',
@@ -259,17 +298,20 @@ function* ofHotKeys({ hotKeys, servers }: Figures): Symptoms {
   }
 }
 
+/** One finding, about the failover that has stopped writes longest. The table has them all. */
 function* ofFailovers({ failovers }: Figures, now: number): Symptoms {
-  for (const { at, from, to, cause, stoppedMs, precision } of failovers) {
-    if (now - at >= RECENT_MS || cause === 'handover') continue
-    yield {
-      severity: cause === 'unknown' ? 'note' : 'warning',
-      code: 'failover',
-      facts:
-        `${to} took over from ${from} ${ago(at, now)}, and writes stopped for ${precision} ` +
-        `${duration(stoppedMs * 1000)}. Cause: ${CAUSES[cause]}.`,
-      remedy: "Look for a crash, a lack of memory, or a fault of disk or network in the old primary's logs.",
-    }
+  const recent = failovers.filter(({ at, cause }) => isRecent(at, now) && cause !== 'handover')
+  if (recent.length === 0) return
+  const { at, from, to, cause, stoppedMs, precision } = heaviest(recent, each => each.stoppedMs)[0]!
+  const among =
+    recent.length > 1 ? ` That was the longest of ${recent.length} failovers in the last hour.` : ''
+  yield {
+    severity: recent.every(each => each.cause === 'unknown') ? 'note' : 'warning',
+    code: 'failover',
+    facts:
+      `${to} took over from ${from} ${ago(at, now)}, and writes stopped for ${precision} ` +
+      `${duration(stoppedMs * 1000)}. Cause: ${CAUSES[cause]}.${among}`,
+    remedy: "Look for a crash, a lack of memory, or a fault of disk or network in the old primary's logs.",
   }
 }
 

@@ -44,6 +44,8 @@ export interface Outlook {
   readonly members: readonly MemberRow[]
   readonly resilience: Resilience | null
   readonly site?: SiteRow
+  /** The servers demand a password of applications. */
+  readonly needsPassword?: true
 }
 
 export interface SeenServers {
@@ -57,6 +59,10 @@ export function outlookOf({ members, needs }: Roster): Outlook {
   if (!needs?.length) return { members, resilience: null }
   const zones = byZones(needs, members)?.machines
   return { members, resilience: { ...resilienceOf(needs, machinesOf(members)), ...(zones && { zones }) } }
+}
+
+export function loginOf(servers: readonly Heard<Fields>[]): Pick<Outlook, 'needsPassword'> {
+  return servers.some(each => answerOf(each)?.deployment_password === '1') ? { needsPassword: true } : {}
 }
 
 export function joined(rosters: readonly Roster[]): Roster {

@@ -44,7 +44,7 @@ test('a proxy with the old password holds up a rotation, and after --force nothi
   scene.password = 'new'
   expect(await tool('rotate-password --finish --dry-run')).toContain(`lose the sentinels: ${address}. `)
   expect(await tool('rotate-password --finish --force')).toContain('exit 0')
-  expect(await tool('status')).toMatch(new RegExp(`warning.*${address}.*password`))
+  expect(await tool('status')).toMatch(new RegExp(`^mymaster: .*\nwarning.*${address}.*password`))
   for (const sentinel of scene.reachable('sentinel')) {
     await sentinel.unit.stop('SIGTERM')
     await sentinel.unit.start()
@@ -52,6 +52,23 @@ test('a proxy with the old password holds up a rotation, and after --force nothi
   await bed.sleep(6000)
   expect(unit.machine.node.unreadiness).toContain('refuse its login')
   expect(await tool('status')).toMatch(new RegExp(`warning.*${address}.*sentinels refuse it`))
+})
+
+test.each(['', 'shards'])('a client with the old password holds up a rotation: %s', async variant => {
+  const { scene, tool } = await start(variant)
+  const kinds = variant === '' ? (['proxy', 'sentinel', 'server'] as const) : (['proxy', 'server'] as const)
+  const clients = kinds.map(kind => scene.connect(scene.members(scene.active, kind).at(-1)))
+  for (const [at, client] of clients.entries())
+    await client.ask([['HELLO', '2', 'AUTH', 'default', scene.password, 'SETNAME', `at-${kinds[at]}`]])
+  await tool('rotate-password')
+  scene.password = 'new'
+  for (const flags of ['--finish --dry-run', '--finish']) {
+    const said = await tool(`rotate-password ${flags}`)
+    expect(said).toMatch(/The old password stays.*exit 1/s)
+    expect(said.match(/at-\w+/g)!.sort()).toEqual(kinds.map(kind => `at-${kind}`))
+  }
+  for (const client of clients) await client.ask([['AUTH', 'new']])
+  expect(await tool('rotate-password --finish')).toMatch(/old passwords are removed.*exit 0/s)
 })
 
 test('a host that has missed a rotation counts in the next failover, and then gets the password', async () => {

@@ -40,6 +40,9 @@ export function addressesOf(host: string, timeoutMs: number): Promise<string[]> 
   })
 }
 
+/** The settings with which a handshake has succeeded. A process that is silent to them hangs. */
+const proven = new WeakSet<object>()
+
 /** A unix socket never has TLS. The caller listens for errors of the socket that it gets. */
 export async function openSocket(address: Address, options: SocketOptions): Promise<Socket> {
   const { key, timeoutMs } = options
@@ -64,7 +67,7 @@ export async function openSocket(address: Address, options: SocketOptions): Prom
           'use redis://, and none of --tls, --cacert, --cert, --sni and --insecure.'
     const cancel = deadline(timeoutMs, () => {
       const late = `no answer within ${timeoutMs / 1000} s`
-      fail(connected && !key ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
+      fail(connected && !key && !proven.has(tls!) ? noTls(late) : `Cannot connect to ${where}: ${late}.`)
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
       const unknownHost = error.syscall === 'getaddrinfo'
@@ -84,6 +87,7 @@ export async function openSocket(address: Address, options: SocketOptions): Prom
     })
     socket.once(secure ? 'secureConnect' : 'connect', () => {
       cancel()
+      if (secure) proven.add(tls)
       resolve(socket.setNoDelay(true).setKeepAlive(true, 15_000))
     })
   })

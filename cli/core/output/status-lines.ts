@@ -8,8 +8,10 @@ import type { SyncSetSummary } from '../../../shared/replication/sync-set-summar
 import { spelled } from './hints.ts'
 import { count, size } from './output.ts'
 
-export function headline(name: string, problems: readonly Problem[]): string {
-  return `${name}: ${problems.length === 0 ? 'healthy' : count(causesOf(problems).length, 'problem')}`
+/** The verdict, and what needs action. */
+export function headlines(name: string, problems: readonly Problem[]): string[] {
+  if (problems.length === 0) return [`${name}: healthy`]
+  return [`${name}: ${count(causesOf(problems).length, 'problem')}`, ...describeProblems(problems), '']
 }
 
 export function describeProblems(problems: readonly Problem[]): string[] {
@@ -77,9 +79,14 @@ function describeSafety({ confirmedIn, mode }: SyncSetSummary): string[] {
   return [`a loss of power can take the last confirmed writes; ${way} prevents that`]
 }
 
-export function replication({ link, lagBytes, lagSeconds, priority }: ReplicaRow): string {
+/** A link outlasts a primary that hangs. */
+export function replication(
+  { link, lagBytes, lagSeconds, priority }: ReplicaRow,
+  primary: ServerRow,
+): string {
   const lag = [lagBytes === null ? '' : size(lagBytes), lagSeconds === null ? '' : `${lagSeconds} s`]
   const known = lag.filter(Boolean).join(' / ')
-  const parts = [link && `link ${link}`, known && `lag ${known}`, priority === 0 && 'priority 0']
+  const state = link === 'up' && primary.state === 'down' ? 'waits for a primary' : link && `link ${link}`
+  const parts = [state, known && `lag ${known}`, priority === 0 && 'priority 0']
   return parts.filter(Boolean).join(', ')
 }

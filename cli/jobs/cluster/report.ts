@@ -18,8 +18,7 @@ import { count, table } from '../../core/output/output.ts'
 import {
   describeCacheMode,
   describeMode,
-  describeProblems,
-  headline,
+  headlines,
   replication,
   serverCells,
 } from '../../core/output/status-lines.ts'
@@ -77,20 +76,20 @@ export function clusterReport(cluster: Cluster, problems: readonly Problem[]): C
   return { shards, problems }
 }
 
-/** @param more lines to put before the problems */
+/** @param more lines to put after the shards */
 export function describeCluster({ shards, problems }: ClusterReport, more: readonly string[] = []): string[] {
   const cells = (role: string, row: ShardRow['primary']) => [...serverCells(role, row), row.id.slice(0, 8)]
   const rows = table(
     shards.flatMap(({ primary, replicas }) => [
       cells('primary', primary),
-      ...replicas.map(row => [...cells('replica', row), replication(row)]),
+      ...replicas.map(row => [...cells('replica', row), replication(row, primary)]),
     ]),
   )
   const isOff = shards.every(
     ({ quorumWrites, quorumWritesKnown }) => quorumWritesKnown && quorumWrites === null,
   )
   return [
-    headline('cluster', problems),
+    ...headlines('cluster', problems),
     ...shards.flatMap(({ slots, slotCount, primary, replicas, quorumWrites, quorumWritesKnown }) => [
       `  ${count(slotCount, 'slot')}${slotCount === 0 ? '' : `: ${rangesText(slots)}`}`,
       ...rows.splice(0, 1 + replicas.length).map(line => `    ${line}`),
@@ -105,6 +104,5 @@ export function describeCluster({ shards, problems }: ClusterReport, more: reado
       : []),
     ...describeCacheMode(shards.map(({ primary }) => primary)).map(line => `  ${line}`),
     ...more,
-    ...describeProblems(problems),
   ]
 }

@@ -6,6 +6,7 @@ import { causesOf } from '../../../shared/health/causes.ts'
 import {
   type Diagnosis,
   diagnose,
+  NO_FIGURES,
   reportedBy,
   type Symptom,
   withEffects,
@@ -15,12 +16,14 @@ import { tablesOf } from '../../../shared/health/diagnosis-tables.ts'
 import { addressOfProxy } from '../../../shared/health/shard-proxies.ts'
 import { oncePerHost, type Problem, problem } from '../../../shared/health/verdict.ts'
 import type { Answer } from '../../../shared/io/net/conversation.ts'
+import { Journal } from '../../../shared/journal/journal.ts'
 import type { HeardProxy } from '../../../shared/replication/briefing.ts'
 import { Declined } from '../../core/connect/questioner.ts'
 import { Session } from '../../core/connect/session.ts'
 import { readTarget, type Target } from '../../core/connect/target.ts'
 import { Connections } from '../../core/deployment/connections.ts'
-import { serversOf } from '../../core/deployment/model.ts'
+import { addCopies, type Copy } from '../../core/deployment/journal-copies.ts'
+import { answers, type Deployment, processesOf, serversOf } from '../../core/deployment/model.ts'
 import { proxiesAt } from '../../core/deployment/shard-proxies.ts'
 import { survey } from '../../core/deployment/survey.ts'
 import { attempt, exitCodes, sentence } from '../../core/errors/failure.ts'
@@ -56,7 +59,7 @@ export async function doctor(argument: string | undefined, flags: DoctorFlags): 
 async function diagnosisOf(connections: Connections, scanMs: number): Promise<[Diagnosis, Problem[]]> {
   const deployment = await survey(connections, { asksAbroad: true })
   const { target } = connections
-  const [examined, judged] = await Promise.all([
+  const [examined, judged, journal] = await Promise.all([
     examine(
       serversOf(deployment).map(({ address, where }) => ({ where, open: () => open(address, target) })),
       { showsData: true, scanMs, patienceMs: target.timeoutMs },
@@ -64,6 +67,7 @@ async function diagnosisOf(connections: Connections, scanMs: number): Promise<[D
     deployment.isCluster || deployment.sentinels.length > 0
       ? attempt(judge(connections, deployment))
       : undefined,
+    journalOf(connections, deployment),
   ])
   if (examined.servers.length === 0 && (deployment.isCluster || deployment.watch === null))
     throw new Mistake(sentence(examined.silent[0]!.reason))
@@ -73,9 +77,18 @@ async function diagnosisOf(connections: Connections, scanMs: number): Promise<[D
     const facts = `The deployment as a whole could not be judged. ${judged.message}`
     problems.push(problem('unreachable', null, facts, { isMinor: true }))
   }
-  const diagnosis = diagnose(examined, wallMs(), problems)
+  const diagnosis = diagnose(examined, wallMs(), problems, journal.entries)
   const proxies = deployment.isCluster ? await proxiesAt(connections, deployment.nodes) : []
   return [{ ...diagnosis, findings: [...diagnosis.findings, ...proxies.flatMap(ofOrder)] }, problems]
+}
+
+/** Of the copies that can be read. A process that is silent is a finding already. */
+async function journalOf(connections: Connections, deployment: Deployment): Promise<Journal> {
+  const [journal, copies] = [new Journal(), new Map<string, Copy>()]
+  addCopies(connections, deployment, copies)
+  const answering = processesOf(deployment).filter(answers)
+  await Promise.all(answering.map(({ where }) => copies.get(where)?.readInto(journal)))
+  return journal
 }
 
 function ofOrder(proxy: HeardProxy): Symptom[] {
@@ -101,17 +114,24 @@ async function open(address: Address, target: Target): Promise<Channel> {
 }
 
 function describe(diagnosis: Diagnosis, problems: readonly Problem[]): string[] {
-  const { gaps, servers, scanned } = diagnosis
+  const { servers, scanned } = diagnosis
+  // A server that is silent has a finding.
+  const gaps = diagnosis.gaps.filter(gap => !gap.endsWith(NO_FIGURES))
+  const silent = diagnosis.gaps.length - gaps.length
+  const examined = `${silent > 0 ? `${servers.length} of ` : ''}${count(servers.length + silent, 'server')}`
   const findings = worstFirst([
     ...causesOf(oncePerHost(problems)).map(withEffects),
     ...diagnosis.findings.filter(({ isCondition }) => !isCondition),
   ])
   const indented = (lines: readonly string[]): string[] => lines.map(line => `  ${line}`)
   return [
-    `${count(servers.length, 'server')} examined: ${count(findings.length, 'finding')}`,
-    ...findings.flatMap(({ severity, facts, remedy, effects = [] }) => [
+    `${examined} examined: ${count(findings.length, 'finding')}`,
+    ...findings.flatMap(({ severity, facts, remedy, effects = [] }, at) => [
       `${severity}: ${facts}`,
-      ...(remedy ? [`  remedy: ${spelled(remedy)}`] : []),
+      // Findings in a row share their remedy.
+      ...(remedy && (effects.length > 0 || remedy !== findings[at + 1]?.remedy)
+        ? [`  remedy: ${spelled(remedy)}`]
+        : []),
       ...effects.map(each => `  - ${[each.facts, spelled(each.remedy)].filter(Boolean).join(' ')}`),
     ]),
     ...(gaps.length > 0 ? ['', 'This answer is partial', ...indented(gaps)] : []),

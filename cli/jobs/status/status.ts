@@ -25,7 +25,7 @@ import {
   describeCacheMode,
   describeMode,
   describeProblems,
-  headline,
+  headlines,
   proxyCells,
   replication,
   serverCells,
@@ -161,7 +161,11 @@ function withHints(found: Status): Status {
 }
 
 function linesOf({ error, deployments, cluster, proxy, lacksPassword, openings = [] }: Status): string[] {
-  const own = proxy ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []
+  const members = [...deployments, ...(cluster ? [cluster] : [])].flatMap(each => each.members)
+  const isInTable = members.some(
+    ({ address, url }) => url === proxy?.url || proxy?.url.endsWith(`/${address}`),
+  )
+  const own = proxy && !isInTable ? [`proxy ${proxy.url}: ${proxy.running ? 'running' : 'not running'}`] : []
   if (lacksPassword) own.push(spelled(NO_PASSWORD))
   own.push(...openings)
   if (cluster !== undefined) {
@@ -170,7 +174,10 @@ function linesOf({ error, deployments, cluster, proxy, lacksPassword, openings =
     return [...describeCluster(cluster, more), ...describeProblems(notes), ...own]
   }
   if (error !== null) return [spelled(error)]
-  return [...deployments.flatMap(each => ['', ...describe(each)]).slice(1), ...own]
+  const worstFirst = deployments.toSorted(
+    (a, b) => Number(b.problems.length > 0) - Number(a.problems.length > 0),
+  )
+  return [...worstFirst.flatMap(each => ['', ...describe(each)]).slice(1), ...own]
 }
 
 function describe(judged: Judged): string[] {
@@ -183,18 +190,18 @@ function describe(judged: Judged): string[] {
   const where = hasOwnPrimary(site?.role) ? [] : ['in the other site']
   const rows = [
     ...(site?.role === 'detached' ? [] : [[...serverCells('primary', primary), ...where]]),
-    ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row)]),
+    ...replicas.map(row => [...serverCells(row.role ?? 'replica', row), replication(row, primary)]),
     ...sentinels.map(row => ['sentinel', row.address, row.state, row.version ?? '']),
     ...judged.members.filter(({ kind }) => kind === 'proxy').map(proxyCells),
   ]
   return [
-    headline(name, problems),
+    ...headlines(name, problems),
     ...table(rows).map(line => `  ${line}`),
     `  quorum ${quorum.configured}: ${quorum.usable} of ${count(quorum.known, 'sentinel')} usable, ` +
       `a failover needs ${quorum.needed}`,
     ...(hasOwnPrimary(site?.role) ? ofPrimary : []).map(line => `  ${line}`),
     ...(site ? [`  site: ${describeSite(site)}`] : []),
     ...describeOutlook(judged, problems),
-    ...describeProblems([...problems, ...judged.notes]),
+    ...describeProblems(judged.notes),
   ]
 }

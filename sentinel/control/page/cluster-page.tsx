@@ -25,7 +25,7 @@ import { usePolling } from './polling.ts'
 import { ShardPanel } from './shards.tsx'
 import { askCluster, askClusterEvents, askClusterVerdict, askReports, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
-import { Timeline } from './timeline.tsx'
+import { Timeline, useJournal } from './timeline.tsx'
 import { silence, type Verdict } from './verdict.ts'
 
 const SILENT = silence(
@@ -72,6 +72,7 @@ interface ViewGiven {
 function View({ cluster, reports, verdict, plotted, latest, events, stale }: ViewGiven) {
   const primaries = cluster.shards.map(({ primary }) => nameOf(primary))
   const examination = useDiagnosis('', `${primaries} ${verdict.status}`)
+  const journal = useJournal('')
   const refusing = Object.values(reports).filter(({ refused }) => refused).length
   const colours = cluster.shards.flatMap((shard, at) => membersOf(shard).map(() => at))
   const lines = { plotted, addresses: nodesOf(cluster).map(nameOf), colours, events }
@@ -82,6 +83,7 @@ function View({ cluster, reports, verdict, plotted, latest, events, stale }: Vie
         name="cluster"
         usual={usualOf(cluster)}
         diagnosis={examination.diagnosis}
+        journal={journal.read}
       />
       <Connect name="cluster" verdict={verdict} />
       <Slots cluster={cluster} latest={latest} />
@@ -94,7 +96,12 @@ function View({ cluster, reports, verdict, plotted, latest, events, stale }: Vie
       <div class="shards">
         {cluster.shards.map((shard, at) => (
           <ShardPanel
-            key={shard.primary.id}
+            // It outlasts a failover, and so does the focus of the button.
+            key={
+              membersOf(shard)
+                .map(({ id }) => id)
+                .sort()[0]
+            }
             shard={shard}
             colour={colourOf(at)}
             reports={reports}
@@ -106,7 +113,7 @@ function View({ cluster, reports, verdict, plotted, latest, events, stale }: Vie
       </div>
       <MemoryAndLatency {...lines} primaries={primaries} />
       <div class="below">
-        <Timeline events={events} who="node" />
+        <Timeline journal={journal} events={events} who="node" />
         <Machines verdict={verdict} />
       </div>
       <Details examination={examination}>

@@ -4,7 +4,8 @@ import type { Verdict } from './verdict.ts'
 
 const SHOWN_MAX = 3
 
-export function Connect({ name, verdict: { members = [] } }: { name: string; verdict: Verdict }) {
+export function Connect({ name, verdict }: { name: string; verdict: Verdict }) {
+  const { members = [] } = verdict
   // The listed proxies come first: another may serve only the application beside it.
   const proxies = members
     .filter(({ kind, state, drained }) => kind === 'proxy' && state !== 'down' && !drained)
@@ -18,6 +19,8 @@ export function Connect({ name, verdict: { members = [] } }: { name: string; ver
       {(urls.length > 0 ? urls : [sentinels.join(',')]).map(text => (
         <Command key={text} text={text} />
       ))}
+      {verdict.needs_password && <span>with the password, which this page does not show.</span>}
+      {urls.some(url => url.startsWith('rediss:')) && <span>They must trust the CA of its certificate.</span>}
     </section>
   )
 }

@@ -1,13 +1,13 @@
 /** The examination of `holdfast doctor`, and its figures, folded. */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { printable } from '../../../shared/bytes/printable.ts'
 import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
 import { type Table, tablesOf } from '../../../shared/health/diagnosis-tables.ts'
 import { count } from '../../../shared/health/words.ts'
 import { Unlock } from './dialogs.tsx'
 import { timeOfDay } from './numbers.ts'
-import { Fold } from './parts.tsx'
+import { Button, Fold } from './parts.tsx'
 import { shortenPods } from './pod-names.ts'
 import { askDiagnosis, token } from './source.ts'
 
@@ -46,7 +46,8 @@ export function useDiagnosis(master: string, state: string) {
       clearInterval(timer)
     }
   }, [wish, state, token()])
-  return { diagnosis, failure, isBusy, again: (seconds: number) => setWish({ seconds }) }
+  const isLong = wish.seconds === SCAN_S.long
+  return { diagnosis, failure, isBusy, isLong, again: (seconds: number) => setWish({ seconds }) }
 }
 
 interface Given {
@@ -55,22 +56,28 @@ interface Given {
   children: ComponentChildren
 }
 
-export function Details({ examination: { diagnosis, failure, isBusy, again }, children }: Given) {
+export function Details({ examination: { diagnosis, failure, isBusy, isLong, again }, children }: Given) {
   const asOf = diagnosis === null ? '' : `as of ${timeOfDay(new Date(diagnosis.at))}`
+  const section = useRef<HTMLElement>(null)
+  const unlock = (): void => {
+    // The form is about to go, and the focus with it.
+    section.current!.querySelector<HTMLElement>('header button:last-child')!.focus({ preventScroll: true })
+    again(SCAN_S.usual)
+  }
   return (
-    <section class="panel diagnosis" aria-busy={isBusy}>
+    <section ref={section} class="panel diagnosis" aria-busy={isBusy}>
       <header>
         <h2>
           Details <small>{isBusy ? 'examining the servers …' : asOf}</small>
         </h2>
-        {diagnosis?.scanned.isCutShort && (
-          <button type="button" class="quiet" disabled={isBusy} onClick={() => again(SCAN_S.long)}>
+        {(diagnosis?.scanned.isCutShort || isLong) && (
+          <Button disabled={isBusy} onClick={() => again(SCAN_S.long)}>
             Scan for up to a minute
-          </button>
+          </Button>
         )}
-        <button type="button" class="quiet" disabled={isBusy} onClick={() => again(SCAN_S.usual)}>
+        <Button disabled={isBusy} onClick={() => again(SCAN_S.usual)}>
           Examine again
-        </button>
+        </Button>
       </header>
       {failure !== '' && <p class="problem">The last examination failed: {failure}</p>}
       {diagnosis !== null && diagnosis.gaps.length > 0 && (
@@ -82,7 +89,7 @@ export function Details({ examination: { diagnosis, failure, isBusy, again }, ch
         {children}
         {diagnosis !== null && tablesOf(diagnosis).map(table => <Figures key={table.title} table={table} />)}
       </div>
-      {diagnosis?.showsData === false && <Unlock onGiven={() => again(SCAN_S.usual)} />}
+      {diagnosis?.showsData === false && <Unlock onGiven={unlock} />}
     </section>
   )
 }
@@ -105,7 +112,7 @@ function Figures({ table: { title, note, columns, rows } }: { table: Table }) {
             {rows.map((row, n) => (
               <tr key={n}>
                 {columns.map((column, at) => (
-                  <td key={column} class={WRAPPED.includes(column) ? 'wrapped' : ''}>
+                  <td key={column} data-column={column} class={WRAPPED.includes(column) ? 'wrapped' : ''}>
                     {ADDRESSES.includes(column) ? shortenPods(row[at]!) : printable(row[at]!)}
                   </td>
                 ))}

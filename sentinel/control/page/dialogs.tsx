@@ -1,7 +1,7 @@
 /** The dialogs of the page: for the token, and to confirm a failover. */
 import type { ComponentChildren, TargetedSubmitEvent } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { keepToken, Refused, token } from './source.ts'
+import { keepToken, Refused, token, tokenRefusal } from './source.ts'
 import type { Verdict } from './verdict.ts'
 
 type Submitted = TargetedSubmitEvent<HTMLFormElement>
@@ -30,7 +30,7 @@ export function AskToken({ who, why, onGiven }: { who: string; why: string; onGi
   return (
     <form class="panel ask" onSubmit={keepingToken(onGiven)}>
       <h2>This {who} wants a token</h2>
-      <p>{why}.</p>
+      <p role="alert">{why}.</p>
       <TokenField />
       <button type="submit">Show the topology</button>
     </form>
@@ -44,15 +44,10 @@ export function Unlock({ onGiven }: { onGiven: () => void }) {
       <span>Big and hot keys, arguments and clients need a control-token, or "holdfast doctor".</span>
       <input name="token" type="password" aria-label="control-token" autoComplete="off" required />
       <button type="submit">Show keys</button>
+      <span class="problem" role="alert">
+        {tokenRefusal()}
+      </span>
     </form>
-  )
-}
-
-export function FailOverButton({ onClick, disabled }: { onClick: () => void; disabled: boolean }) {
-  return (
-    <button type="button" class="quiet" onClick={onClick} disabled={disabled}>
-      Fail over …
-    </button>
   )
 }
 
@@ -85,6 +80,7 @@ export function FailOverDialog({ name, begin, onClose, children }: Question) {
 
   const confirmed = async (event: Submitted): Promise<void> => {
     event.preventDefault()
+    if (busy) return
     if (asksToken) keepToken(tokenIn(event.currentTarget))
     setBusy(true)
     try {
@@ -92,7 +88,6 @@ export function FailOverDialog({ name, begin, onClose, children }: Question) {
       dialog.current!.close()
     } catch (error) {
       const refused = error instanceof Refused && error.status === 401
-      if (refused) keepToken('')
       setAsksToken(asksToken || refused)
       setProblem((error as Error).message)
       setBusy(false)
@@ -114,7 +109,7 @@ export function FailOverDialog({ name, begin, onClose, children }: Question) {
           <button type="button" class="quiet" onClick={() => dialog.current!.close()} autofocus={!asksToken}>
             Cancel
           </button>
-          <button type="submit" class="danger" disabled={busy}>
+          <button type="submit" class="danger" aria-disabled={busy}>
             Fail over now
           </button>
         </footer>

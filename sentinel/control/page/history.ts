@@ -14,6 +14,9 @@ export type Latest = Record<
 /** If a server has no point for longer than this, its line is interrupted, in ms. */
 const SILENCE_MS = 25_000
 
+/** Only a primary that answers tells the lag of its replicas, and an old figure says nothing. */
+const LAG_HOLDS_MS = 5000
+
 export type Points = ReadonlyMap<string, Series[keyof Series]>
 
 export interface Plotted {
@@ -33,11 +36,11 @@ export function withPoints(old: Plotted, fresh: SeriesByServer): Plotted {
   return { series: Object.fromEntries(series), newest }
 }
 
-export function latestOf({ series }: Plotted): Latest {
+export function latestOf({ series, newest }: Plotted): Latest {
   return Object.fromEntries(
     Object.entries(series).map(([address, { load, lag, memory }]) => [
       address,
-      { load: load.at(-1), lag: lag.at(-1), memory: memory.at(-1) },
+      { load: load.at(-1), lag: lag.findLast(([at]) => at > newest - LAG_HOLDS_MS), memory: memory.at(-1) },
     ]),
   )
 }

@@ -15,7 +15,7 @@ import { usePolling } from './polling.ts'
 import { Handover, QuorumWrites, Servers } from './servers.tsx'
 import { askSyncSets, askTopology, askVerdicts, followEvents, STALE_MS } from './source.ts'
 import { Summary } from './summary.tsx'
-import { Timeline } from './timeline.tsx'
+import { Timeline, useJournal } from './timeline.tsx'
 import type { Master, SyncSet } from './topology.ts'
 import { silence, type Verdict } from './verdict.ts'
 
@@ -111,6 +111,7 @@ function usualOf({ replicas, sentinels }: Master, { members = [] }: Verdict): st
 
 function View({ master, verdict, set, plotted, latest, events, stale, onFailOver }: ViewGiven) {
   const examination = useDiagnosis(master.name, `${master.address} ${verdict.status}`)
+  const journal = useJournal(master.name)
   // Colours belong to servers, not to roles, so they stay the same when roles change.
   const addresses = [master, ...master.replicas].map(({ address }) => address).sort()
   const about = events.filter(event => event.master === '' || event.master === master.name)
@@ -122,12 +123,13 @@ function View({ master, verdict, set, plotted, latest, events, stale, onFailOver
         usual={usualOf(master, verdict)}
         name={master.name}
         diagnosis={examination.diagnosis}
+        journal={journal.read}
       />
       <Connect name={master.name} verdict={verdict} />
       <Servers master={master} verdict={verdict} now={latest} addresses={addresses} onFailOver={onFailOver} />
       <MemoryAndLatency {...lines} primaries={[master.address]} />
       <div class="below">
-        <Timeline master={master.name} events={about} who="sentinel" />
+        <Timeline journal={journal} events={about} who="sentinel" />
         <Machines
           verdict={verdict}
           note={`${count(master.quorum, 'sentinel')} must agree that a primary is down.`}

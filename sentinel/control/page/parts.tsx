@@ -24,6 +24,21 @@ export function Fold({ title, note, class: name = '', children }: Folded) {
   )
 }
 
+interface Pressed {
+  onClick: () => void
+  disabled: boolean
+  children: ComponentChildren
+}
+
+/** With the attribute `disabled`, a button would lose the focus. */
+export function Button({ onClick, disabled, children }: Pressed) {
+  return (
+    <button type="button" class="quiet" aria-disabled={disabled} onClick={() => disabled || onClick()}>
+      {children}
+    </button>
+  )
+}
+
 /** A command for a shell, with a button that copies it. */
 export function Command({ text }: { text: string }) {
   const code = useRef<HTMLElement>(null)

@@ -1,7 +1,7 @@
 /** Keeps what a page shows up to date. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { type Latest, latestOf, nothingPlotted, type Plotted, withPoints } from './history.ts'
-import { askSeries, PERIOD_MS, Refused } from './source.ts'
+import { askSeries, PERIOD_MS, Refused, tokenRefusal } from './source.ts'
 
 interface Seen<State> {
   state: State | null
@@ -34,7 +34,7 @@ export function usePolling<State>(ask: () => Promise<State>): [seen: Seen<State>
       const latest = latestOf(plotted)
       current.current = { state, plotted, latest, at: Date.now(), locked: '' }
     } catch (error) {
-      const locked = error instanceof Refused && error.status === 401 ? error.message : ''
+      const locked = error instanceof Refused && error.status === 401 ? tokenRefusal() || error.message : ''
       current.current = { ...current.current, locked }
     }
     isAsking.current = false

@@ -1,12 +1,12 @@
 /** Shows the primary, its replicas and the sync set. */
 import type { ComponentChildren } from 'preact'
 import { size } from '../../../shared/health/words.ts'
-import { ClockWarnings, FailOverButton, FailOverDialog } from './dialogs.tsx'
+import { ClockWarnings, FailOverDialog } from './dialogs.tsx'
 import type { LagPoint, Latest } from './history.ts'
-import { Fold } from './parts.tsx'
+import { Button, Fold } from './parts.tsx'
 import { failOver } from './source.ts'
 import { COUNTING, isAway, isDown, type Master, type Node, type Replica, type SyncSet } from './topology.ts'
-import { isPassive, type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
+import { isLeaderless, isPassive, type Level, mayLead, stopOf, type Verdict } from './verdict.ts'
 
 interface Given {
   master: Master
@@ -30,19 +30,22 @@ export function Sign({ level }: { level: Level }) {
 export function Servers({ master, verdict, now, addresses, onFailOver }: Given) {
   const { replicas } = master
   const stop = stopOf(verdict.problems) || (master.status === 'ok' ? '' : 'does not answer')
-  const busy = master.failover_state !== 'none'
+  const busy = master.failover_state !== 'none' || verdict.problems.some(({ code }) => code === 'failover')
+  const isUnled = master.status !== 'ok' || isLeaderless(verdict.problems)
   return (
     <section class="servers" aria-label="Servers">
       <Server
         node={master}
         part="Primary"
-        level={stop === '' ? 'good' : 'bad'}
-        state={stop || (isPassive(verdict) ? 'in the other site' : 'takes writes')}
+        level={stop ? 'bad' : busy ? 'warning' : 'good'}
+        state={stop || (busy ? 'failing over' : isPassive(verdict) ? 'in the other site' : 'takes writes')}
         now={now}
         addresses={addresses}
       >
         {!isPassive(verdict) && (
-          <FailOverButton onClick={onFailOver} disabled={busy || replicas.length === 0} />
+          <Button onClick={onFailOver} disabled={busy || replicas.length === 0}>
+            Fail over …
+          </Button>
         )}
       </Server>
       <ul class="replicas">
@@ -51,8 +54,7 @@ export function Servers({ master, verdict, now, addresses, onFailOver }: Given) 
             <Server
               node={replica}
               part="Replica"
-              level={isAway(replica) ? 'bad' : 'good'}
-              state={stateOf(replica, now[replica.address]?.lag)}
+              {...paceOf(troubleOf(replica), isUnled, now[replica.address]?.lag)}
               now={now}
               addresses={addresses}
             />
@@ -66,15 +68,19 @@ export function Servers({ master, verdict, now, addresses, onFailOver }: Given) 
 /** A replica acknowledges its data once a second: a smaller lag is normal. */
 const PROMPT_S = 2
 
-function stateOf(replica: Replica, lag: LagPoint | undefined): string {
+function troubleOf(replica: Replica): string {
   if (isDown(replica)) return 'does not answer'
-  if (!replica.link_up) return 'not connected to the primary'
-  return paceOf(lag)
+  return replica.link_up ? '' : 'not connected to the primary'
 }
 
-export function paceOf(lag: LagPoint | undefined): string {
-  const seconds = lag?.[2] ?? 0
-  return seconds <= PROMPT_S ? 'in step' : `${seconds} s behind`
+/** How a replica stands. Its link outlasts a primary that hangs, so that alone proves nothing. */
+export function paceOf(trouble: string, isUnled: boolean, lag?: LagPoint): { level: Level; state: string } {
+  if (trouble !== '') return { level: 'bad', state: trouble }
+  if (isUnled) return { level: 'warning', state: 'waits for a primary' }
+  if (lag === undefined) return { level: 'good', state: 'connected' }
+  return lag[2] <= PROMPT_S
+    ? { level: 'good', state: 'in step' }
+    : { level: 'warning', state: `${lag[2]} s behind` }
 }
 
 interface ServerGiven {

@@ -12,11 +12,12 @@ import {
   slotCount,
   troubleOf,
 } from './cluster.ts'
-import { ClockWarnings, FailOverButton, FailOverDialog } from './dialogs.tsx'
+import { ClockWarnings, FailOverDialog } from './dialogs.tsx'
 import type { Latest } from './history.ts'
+import { Button } from './parts.tsx'
 import { Facts, paceOf, Sign } from './servers.tsx'
 import { promote } from './source.ts'
-import type { Verdict } from './verdict.ts'
+import { isLeaderless, type Verdict } from './verdict.ts'
 
 interface Given {
   shard: Shard
@@ -32,18 +33,20 @@ export function ShardPanel({ shard, colour, own, reports, verdict, latest }: Giv
   const { slots, primary, replicas } = shard
   const [asking, ask] = useState(false)
   const heirs = heirsOf(shard, verdict)
+  const isUnled =
+    !isOnline(primary) || isLeaderless(verdict.problems.filter(each => each.address === nameOf(primary)))
   const row = (node: ClusterNode) => {
     const isReplica = node !== primary
     const trouble = troubleOf(node, isReplica, verdict)
-    const level = trouble === '' ? 'good' : 'bad'
     const now = isOnline(node) && !reports[nameOf(node)]?.refused ? latest[nameOf(node)] : undefined
+    const { level, state } = paceOf(trouble, isReplica && isUnled, isReplica ? now?.lag : undefined)
     return (
       <li key={node.id} class={level} title={node.id} data-address={node.address}>
         <Sign level={level} />
         <b>{nameOf(node)}</b>
         <span class="part">{isReplica ? 'Replica' : 'Primary'}</span>
         {node.id === own && <small>this one</small>}
-        <span class="state">{trouble || (isReplica && now?.lag && paceOf(now.lag))}</span>
+        <span class="state">{isReplica ? state : trouble}</span>
         <Facts now={now} isReplica={isReplica} />
       </li>
     )
@@ -59,7 +62,9 @@ export function ShardPanel({ shard, colour, own, reports, verdict, latest }: Giv
           </h2>
         </header>
         <ul>{[primary, ...replicas.toSorted((a, b) => (a.address < b.address ? -1 : 1))].map(row)}</ul>
-        <FailOverButton onClick={() => ask(true)} disabled={heirs.length === 0} />
+        <Button onClick={() => ask(true)} disabled={heirs.length === 0}>
+          Fail over …
+        </Button>
       </section>
       {asking && <Handover primary={primary} heirs={heirs} verdict={verdict} onClose={() => ask(false)} />}
     </>

@@ -1,5 +1,5 @@
 /** Fetches the data of the page: queries with the token, and the stream of events. */
-import type { Diagnosis } from '../../../shared/health/diagnosis.ts'
+import type { Diagnosis, Symptom } from '../../../shared/health/diagnosis.ts'
 import type { JournalEntry } from '../../../shared/journal/entry.ts'
 import type { Cluster, ClusterEvent, Reports } from './cluster.ts'
 import type { LoggedEvent } from './event-words.ts'
@@ -18,6 +18,8 @@ const PATIENCE_MS = 4000
 const DIAGNOSIS_MS = 150_000
 const RETRY_MS = 1000
 const KEY = 'control-token'
+/** Half of what the process takes for all headers. */
+const TOKEN_BYTES_MAX = 8192
 
 /** The process refused the request; contains its error text. */
 export class Refused extends Error {
@@ -33,30 +35,47 @@ export class Refused extends Error {
 export function token(): string {
   const given = /^#token=(.+)$/.exec(location.hash)?.[1]
   if (given !== undefined) {
-    keepToken(decodeURIComponent(given))
+    // Unlike decodeURIComponent, this takes any text. A plus sign is part of the token.
+    keepToken(new URLSearchParams(`token=${given.replace(/[+&]/g, encodeURIComponent)}`).get('token')!)
     history.replaceState(null, '', location.pathname)
   }
   return sessionStorage.getItem(KEY) ?? ''
 }
 
+let refusal = ''
+
+/** Why the last token was refused and forgotten; '' if it was not. */
+export const tokenRefusal = (): string => refusal
+
 export function keepToken(value: string): void {
+  refusal = ''
   if (value === '') sessionStorage.removeItem(KEY)
   else sessionStorage.setItem(KEY, value)
 }
 
-function headers(): Record<string, string> {
-  const value = token()
-  return value === '' ? {} : { authorization: `Bearer ${value}` }
+/** A header holds bytes, and the process has those of UTF-8. What cannot be sent becomes a wrong token. */
+function headers(value: string): Record<string, string> {
+  const bytes = new TextEncoder().encode(value.replace(/(?!\t)\p{Cc}/gu, '?')).subarray(0, TOKEN_BYTES_MAX)
+  return value === '' ? {} : { authorization: `Bearer ${String.fromCharCode(...bytes)}` }
 }
 
 async function ask<Answer>(path: string, options: RequestInit = {}, edit = shortenPods): Promise<Answer> {
   const signal = AbortSignal.timeout(PATIENCE_MS)
+  const sent = token()
   const answer = await fetch(`${API}${path}`, {
     signal,
     ...options,
-    headers: { ...options.headers, ...headers() },
+    headers: { ...options.headers, ...headers(sent) },
   })
   const body = JSON.parse(edit(await answer.text()))
+  if (answer.status === 401 && sent !== '') {
+    if (sent === token()) {
+      keepToken('')
+      refusal = body.detail
+    }
+    // The process may let everybody read.
+    if (options.method === undefined) return ask(path, options, edit)
+  }
   if (!answer.ok) throw new Refused(answer.status, body.detail)
   return body as Answer
 }
@@ -88,6 +107,8 @@ export interface Journal {
   showsData: boolean
   /** The oldest first. */
   entries: JournalEntry[]
+  /** Those of the diagnosis that come from the journal. */
+  findings: Symptom[]
 }
 
 export function askJournal(master: string): Promise<Journal> {
@@ -110,7 +131,7 @@ export async function followEvents(tell: (events: LoggedEvent[]) => void): Promi
   let last = 0
   for (;;) {
     try {
-      const answer = await fetch(`${API}/events/stream?since=${last}`, { headers: headers() })
+      const answer = await fetch(`${API}/events/stream?since=${last}`, { headers: headers(token()) })
       // A restarted sentinel counts its events from one.
       for await (const events of readEvents(answer)) {
         last = events.at(-1)!.id

@@ -12,6 +12,7 @@ import { describeSite } from '../../../shared/health/site.ts'
 import { count } from '../../../shared/health/words.ts'
 import { Command, Fold } from './parts.tsx'
 import { Sign } from './servers.tsx'
+import type { Journal } from './source.ts'
 import { LEVELS, type Verdict } from './verdict.ts'
 
 const SHOWN_MAX = 3
@@ -23,18 +24,22 @@ interface Given {
   usual: string
   /** It covers an hour, the verdict only this moment. */
   diagnosis: Diagnosis | null
+  journal: Journal | null
 }
 
-export function Summary({ verdict, name, usual, diagnosis }: Given) {
-  const [worst, ...others] = verdict.causes.map(withEffects)
-  // The verdict's conditions are newer than those of the diagnosis.
-  const found = diagnosis?.findings.filter(({ isCondition }) => !isCondition) ?? []
+export function Summary({ verdict, name, usual, diagnosis, journal }: Given) {
+  const flushes = journal?.findings ?? []
+  const [worst, ...others] = [...verdict.causes.map(withEffects), ...flushes]
+  const isFlush = worst !== undefined && flushes.includes(worst)
+  // The verdict's conditions and the journal's flushes are newer than those of the diagnosis.
+  const found = diagnosis?.findings.filter(({ isCondition, code }) => !isCondition && code !== 'flush') ?? []
   const rest = worstFirst([...others, ...verdict.notes.map(symptomOf), ...found])
   // No cause is ever folded away.
   const shown = Math.max(SHOWN_MAX, rest.findLastIndex(each => others.includes(each)) + 1)
   const hasRecovered = worst === undefined && found[0]?.severity === 'critical'
-  const status = hasRecovered ? 'warning' : verdict.status
-  const title = hasRecovered ? `${verdict.title} now, but there was trouble` : verdict.title
+  const status = hasRecovered || isFlush ? 'warning' : verdict.status
+  const now = isFlush ? 'Keys were flushed' : verdict.title
+  const title = hasRecovered ? `${now} now, but there was trouble` : now
   useEffect(() => {
     document.title = `${status === 'healthy' ? '' : '⚠ '}${title} · ${name}`
   })

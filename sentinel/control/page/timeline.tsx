@@ -10,7 +10,7 @@ const SHOWN = 100
 const PERIOD_MS = 2000
 const TONES = { info: '', warning: 'warning', critical: 'bad' }
 
-function useJournal(master: string): [journal: Journal | null, failure: string] {
+export function useJournal(master: string): { read: Journal | null; failure: string } {
   const [journal, setJournal] = useState<Journal | null>(null)
   const [failure, setFailure] = useState('')
   useEffect(() => {
@@ -26,17 +26,16 @@ function useJournal(master: string): [journal: Journal | null, failure: string] 
     const timer = setInterval(() => document.hidden || look(), PERIOD_MS)
     return () => clearInterval(timer)
   }, [master])
-  return [journal, failure]
+  return { read: journal, failure }
 }
 
 interface Given {
-  master?: string
+  journal: ReturnType<typeof useJournal>
   events: readonly Told[]
   who: 'sentinel' | 'node'
 }
 
-export function Timeline({ master = '', events, who }: Given) {
-  const [journal, failure] = useJournal(master)
+export function Timeline({ journal: { read: journal, failure }, events, who }: Given) {
   const seen = events.length === 0 ? `none since this ${who} started` : `as this ${who} saw them`
   const kept = journal?.showsData ? 'from the journal' : 'who changed what needs the control-token'
   return (

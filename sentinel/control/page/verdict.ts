@@ -4,7 +4,8 @@ import type { Outlook } from '../../../shared/health/roster.ts'
 import { type Verdict as Judged, type Problem, stopsWrites } from '../../../shared/health/verdict.ts'
 import { hasOwnPrimary } from '../../../shared/replication/sites.ts'
 
-export type Verdict = Pick<Judged, 'status' | 'title' | 'problems' | 'causes' | 'notes'> & Partial<Outlook>
+export type Verdict = Pick<Judged, 'status' | 'title' | 'problems' | 'causes' | 'notes'> &
+  Partial<Outlook> & { needs_password?: boolean }
 export type Level = 'good' | 'warning' | 'bad'
 
 export const LEVELS: Record<Verdict['status'], Level> = {
@@ -31,6 +32,13 @@ export function stopOf(problems: readonly Problem[]): string {
   if (stop === undefined) return ''
   if (stop.code === 'max-clients') return 'takes no new clients'
   return rowOf(stop.code)!.writes === 'delayed' ? 'keeps writes waiting' : 'takes no writes'
+}
+
+/** Whether replicas have no primary to be in step with, under the problems of their shard. */
+export function isLeaderless(problems: readonly Problem[]): boolean {
+  return problems.some(({ code }) =>
+    ['primary-down', 'primary-is-replica', 'no-leader', 'failover'].includes(code),
+  )
 }
 
 /** Whether the primary belongs to the other of two sites. */

@@ -57,6 +57,9 @@ test('says what status says, also of sentinels and when no server is left', asyn
   expect(await codes()).toEqual(expect.arrayContaining(['no-quorum', 'nobody-promotable']))
   await primary.kill9()
   await expect.poll(codes).toContain('primary-down')
+  const { out } = await holdfast('doctor', at(sentinel))
+  expect(out).toMatch(/^0 of 1 server examined/)
+  expect(out).not.toContain('no figures')
   await sentinel.kill9()
 })
 

@@ -56,6 +56,7 @@ test('the page shows the figures of all nodes and earlier events, and fails over
   expect(await last.primary()).toBe(heir)
   await shown('h1').toContain('All is well')
   await shown('[aria-label=Failovers]').toContain('planned handover')
+  expect(await page.evaluate('document.activeElement.textContent')).toBe('Fail over …')
   await shoot('light')
 
   const promote = async (replica: string, token = 's3cret') => {

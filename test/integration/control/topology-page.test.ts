@@ -8,12 +8,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { fromUtf8 } from '../../../shared/config/split-args.ts'
 import { type Browser, openBrowser, unfoldedText } from '../../support/browser.ts'
 import { freePort } from '../../support/free-port.ts'
 import { founder, foundRecord } from '../../support/record.ts'
 import { type ServerProcess, startHoldfast, startSentinel } from '../../support/servers.ts'
 
-const token = 's3cret'
+const token = 's3cr€t'
 const backups = mkdtempSync(join(tmpdir(), 'holdfast-page-'))
 let browser: Browser
 let page: Page
@@ -21,6 +22,7 @@ let servers: ServerProcess[]
 
 const addressOf = (server: ServerProcess) => `127.0.0.1:${server.port}`
 const shown = (selector: string) => unfoldedText(page, selector)
+const focused = () => page.evaluate('document.activeElement.textContent')
 const shoot = (name: string) => page.screenshot({ path: `screenshots/${name}.png`, fullPage: true })
 
 /** Waits until the page shows it; after a timeout, fails with the text of the page. */
@@ -39,7 +41,7 @@ beforeAll(async () => {
     'sentinel refused-after-milliseconds mymaster 500',
     'sentinel failover-timeout mymaster 6000',
   ].join('\n')
-  const control = `\ncontrol-port ${port}\ncontrol-token ${token}\ncontrol-anonymous-reads yes\n`
+  const control = `\ncontrol-port ${port}\ncontrol-token ${fromUtf8(token)}\ncontrol-anonymous-reads yes\n`
   await Promise.all([config + control, config, config].map(each => startSentinel({ config: each })))
   browser = await openBrowser()
   page = await browser.context.newPage()
@@ -95,6 +97,9 @@ test('why it is slow: keys, arguments and clients need the token, and stay text'
   const open = await (await fetch(new URL('/api/v1/diagnosis', page.url()))).text()
   expect(open).toContain('EVAL')
   expect(open).not.toMatch(/img|shop|tostring|holdfast-page-/)
+  await page.getByLabel('control-token').fill('wrong €')
+  await page.keyboard.press('Enter')
+  await untilShown('.unlock', 'the token is not that of control-token')
   await page.getByLabel('control-token').fill(token)
   await page.keyboard.press('Enter')
   await untilShown('.findings', `The string "${key}" in database 0 of ${addressOf(servers[0]!)}`)
@@ -115,6 +120,7 @@ test('the headline points to a critical finding for as long as there is one', as
   for (const client of clients) await client.send('SLOWLOG', 'RESET').finally(() => client.close())
   await again.click()
   await expect.poll(() => shown('h1')).toBe('All is well')
+  expect(await focused()).toBe('Examine again')
 })
 
 test('fits a phone, and follows the system into the dark', async () => {
@@ -127,6 +133,8 @@ test('fits a phone, and follows the system into the dark', async () => {
   // The plot does not change until it is drawn again.
   await page.evaluate("document.querySelector('.uplot').style.width = '565px'")
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
+  const cells = "[...document.querySelectorAll('td')].map(each => each.getBoundingClientRect().right)"
+  expect(Math.max(...(await page.evaluate<number[]>(cells)))).toBeLessThan(360)
   await shoot('phone')
   await page.setViewportSize({ width: 1280, height: 900 })
 })
@@ -146,6 +154,7 @@ test('a planned failover, by keyboard: the dialog asks, a wrong token changes no
   expect(await page.locator('dialog').count()).toBe(0)
   await untilShown('[aria-label=Failovers]', 'planned handover')
   await untilShown('h1', 'All is well')
+  expect(await focused()).toBe('Fail over …')
 })
 
 test('a primary that dies: the page says who took over, why, and what is missing', async () => {
@@ -163,6 +172,22 @@ test('a primary that dies: the page says who took over, why, and what is missing
   await shoot('failover')
   await servers[1]!.start()
   await untilShown('h1', 'All is well')
+})
+
+test('a replica is not in step with a frozen primary', async () => {
+  servers[0]!.pause()
+  await expect
+    .poll(() => shown('.replicas'))
+    .not.toContain('in step')
+    .finally(() => servers[0]!.resume())
+  await untilShown('.replicas', 'in step')
+})
+
+test('a flush in the journal is the headline', async () => {
+  const findings = [{ severity: 'warning', code: 'flush', facts: 'FLUSHALL deleted 1 key.', remedy: '' }]
+  await page.route('**/journal?*', route => route.fulfill({ json: { entries: [], findings } }))
+  await untilShown('.summary', 'Keys were flushed')
+  await page.unrouteAll()
 })
 
 test('with quorum writes: the sync set, and what to do without a majority', async () => {

@@ -6,6 +6,7 @@ import type { Examination } from '../../../shared/health/examination.ts'
 import type { Fields } from '../../../shared/health/fields.ts'
 import { hotKeysOf } from '../../../shared/health/hot-keys.ts'
 import { problem } from '../../../shared/health/verdict.ts'
+import type { JournalEntry } from '../../../shared/journal/entry.ts'
 
 const NOW = 1e12
 const before = {
@@ -44,6 +45,10 @@ test.each([
   [
     'warning disk-wait, warning evictions, note hit-rate',
     server({ evicted_keys: '1', keyspace_misses: '10000', health_disk_wait_ms: '700' }),
+  ],
+  [
+    'warning disk-slow',
+    server({ health_condition0: 'code=disk-slow,severity=warning,detail=slow', health_disk_wait_ms: '700' }),
   ],
   [
     'critical slow-command, warning disk-slow',
@@ -124,11 +129,81 @@ test('an outage lasts from the last heartbeat to the lease; a reconnection or an
   log.promoted(false)
   log.linkLost('o:1', 1000, true)
   log.linked('o:1', true)
-  log.heartbeat()
+  log.heartbeat(0)
   time.steadyNow = 6000
   log.linkLost('o:1', 1000, false)
   log.promoted(true)
   time.steadyNow = 6200
   log.gotLease()
   expect(log.accounts).toMatchObject([{ cause: 'silent', since: 5000, until: 6200, isBound: false }])
+})
+
+/** A replica that has heard its leader and applied writes up to 5 s. */
+function follower() {
+  const time = { now: NOW, steadyNow: 0 }
+  const log = new FailoverLog(time, { id: 'x' })
+  for (; time.steadyNow < 5000; log.heartbeat(0)) log.count((time.steadyNow += 100))
+  return { time, log }
+}
+
+test.each([
+  ['is heard once more after its thaw', [15_000, 15_100], 0, 5000],
+  ['ends while this replica is frozen', [], 0, 5000],
+  ['is heard, but confirms nothing', Array.from({ length: 20 }, (_, n) => 5500 + 500 * n), 2000, 5000],
+  ['has served for a while again', Array.from({ length: 6 }, (_, n) => 12_500 + 500 * n), 0, 15_200],
+])('the beginning of an outage whose primary %s', (_, beats, stalledMs, since) => {
+  const { time, log } = follower()
+  for (time.steadyNow of beats) log.heartbeat(stalledMs)
+  time.steadyNow = 15_200
+  log.linkLost('o:1', 15_200, true)
+  log.promoted(false)
+  expect(log.accounts).toMatchObject([{ since, isPartial: false }])
+})
+
+test.each([
+  [5000, 5700, 400],
+  [5000, 12_000, undefined],
+  [5900, 6600, undefined],
+])('a loss at %i and the next write at %i: clients were %s ms late', (lostAt, writeAt, lateMs) => {
+  const { time, log } = follower()
+  time.steadyNow = lostAt
+  log.linkLost('o:1', lostAt, true)
+  time.steadyNow += 200
+  log.promoted(false)
+  while ((time.steadyNow += 100) < writeAt) log.serves()
+  log.count(-1)
+  expect(log.accounts[0]!.lateMs).toBe(lateMs)
+})
+
+test.each([
+  ['stopped_ms=10000', 'stopped_ms=300', 300],
+  ['stopped_ms=300', 'stopped_ms=10000', 300],
+  ['stopped_ms=10000', 'stopped_ms=300,partial=1', 10_000],
+  ['stopped_ms=300,partial=1', 'stopped_ms=10000', 10_000],
+  ['stopped_ms=300,late_ms=400', 'stopped_ms=350', 700],
+])('the new primary tells %s, a replica %s: %i ms', (ofHeir, ofReplica, stoppedMs) => {
+  const tells = (text: string) => server({ failover0: `id=x,from=o:1,cause=silent,${text}` })
+  const { failovers } = of(tells(`witness=new,${ofHeir}`), tells(`witness=replica,${ofReplica}`))
+  expect(failovers).toMatchObject([{ stoppedMs }])
+})
+
+test('the failovers of the last hour are one finding, about the longest', () => {
+  const account = (ms: number) => `id=${ms},time_ms=${NOW},from=o:1,witness=new,cause=closed,stopped_ms=${ms}`
+  const { findings } = of(server({ failover0: account(9000), failover1: account(200) }))
+  expect(findings).toMatchObject([{ facts: expect.stringMatching(/about 9.0 s.* longest of 2 failovers/) }])
+})
+
+test('flushes that have deleted keys are one finding, for an hour or until a restore', () => {
+  const undo = 'holdfast restore --before-flush --at T --merge'
+  const entry = (kind: string, severity: string, at = NOW) =>
+    ({ kind, severity, at: new Date(at).toISOString(), text: 'Deleted.', undo }) as JournalEntry
+  const remedies = (...journal: JournalEntry[]) =>
+    diagnose({ servers: [], silent: [], showsData: false }, NOW, [], journal).findings.map(
+      each => each.remedy,
+    )
+  const flush = entry('flush', 'warning')
+  expect(remedies(flush, entry('restore', 'warning'))).toEqual([expect.stringContaining(undo)])
+  expect(remedies(flush, flush)).toEqual([expect.stringContaining('--before-flush --merge')])
+  expect(remedies(flush, entry('restore', 'info'))).toEqual([])
+  expect(remedies(entry('flush', 'warning', NOW - 3_600_000), entry('flush', 'info'))).toEqual([])
 })

@@ -1,7 +1,9 @@
 /* The verdict on a deployment, from what an observer has heard. */
 import { expect, test } from 'vitest'
 import { certificateFindings } from '../../../shared/health/certificates.ts'
+import type { Code } from '../../../shared/health/conditions.ts'
 import { deploymentVerdict } from '../../../shared/health/deployment.ts'
+import { problem, verdictOf } from '../../../shared/health/verdict.ts'
 
 const DAY_MS = 86_400_000
 const SILENT = new Error('It does not answer.')
@@ -36,6 +38,12 @@ const UNLINKED = { ...REPLICA, master_link_status: 'down', master_link_down_sinc
 test.each([
   ['healthy', 'All is well', {}],
   ['warning', 'Failing over', { flags: 'master,failover_in_progress' }],
+  [
+    'warning',
+    'Failing over',
+    { servers: [UNLINKED, PRIMARY, REPLICA], flags: 'master,failover_in_progress' },
+  ],
+  ['critical', 'The primary is a replica', { servers: [UNLINKED, PRIMARY, REPLICA] }],
   ['critical', 'The primary is down', { ...withPrimary(SILENT), flags: 's_down,o_down' }],
   ['warning', 'Sentinels do not reach the primary', { flags: 's_down' }],
   ['critical', 'Too few sentinels are left for a failover', { peers: ['s_down', 's_down'] }],
@@ -46,6 +54,17 @@ test.each([
   ['warning', 'A sentinel is in TILT', { info: { sentinel_tilt: '1' } }],
 ])('%s: %s', (status, title, seen) => {
   expect(judge(seen)).toMatchObject({ status, title })
+})
+
+test('a replica that nobody else reaches is one problem', () => {
+  const effect = (code: Code) => problem(code, 'h:1', '')
+  expect(verdictOf([effect('member-missing'), effect('replica-suspected')]).causes).toHaveLength(1)
+})
+
+test('it is told that applications need a password', () => {
+  expect(
+    [judge({}), judge(withPrimary({ deployment_password: '1' }))].map(each => each.needsPassword),
+  ).toEqual([undefined, true])
 })
 
 const OVER = { maxmemory: '1', used_memory: '2', db0: 'keys=1,expires=0' }
