@@ -11,6 +11,7 @@ import {
   type Examinations,
   heaviest,
   type KeyScan,
+  type Load,
   type Prefix,
   type SlowCall,
 } from '../health/examination.ts'
@@ -52,6 +53,8 @@ interface Visit {
   readonly found: Examination
   readonly ask: Ask
   countsHotKeys: boolean
+  /** At the start of the sample. */
+  usage?: Usage
 }
 
 export async function examine(examinees: readonly Examinee[], wishes: Wishes): Promise<Examinations> {
@@ -139,14 +142,16 @@ async function infoOf(ask: Ask): Promise<Fields> {
 async function begin(where: string, ask: Ask, showsData: boolean): Promise<Visit> {
   const slow = slowEntries(ask)
   const session = showsData ? hotSession(ask) : null
-  const [info] = await Promise.all([infoOf(ask), Promise.allSettled([slow, session])])
+  const usage = showsData ? usageOf(ask) : null
+  const [info] = await Promise.all([infoOf(ask), Promise.allSettled([slow, session, usage])])
   const found: Examination = { where, before: info, info, slow: [], hot: [], scan: null, gaps: [] }
-  const visit = { found, ask, countsHotKeys: false }
+  const visit: Visit = { found, ask, countsHotKeys: false }
   if (info.failovers === undefined) found.gaps.push(`no failovers: ${product(info)} records none`)
   await orGap(visit, 'slow commands', async () => {
     found.slow = (await slow).map(entry => slowCall(entry, info, showsData))
   })
   if (session !== null) await orGap(visit, 'hot keys', async () => countHotKeys(visit, await session))
+  if (usage !== null) await orGap(visit, 'clients', async () => void (visit.usage = await usage))
   return visit
 }
 
@@ -156,10 +161,36 @@ async function finish(visit: Visit): Promise<void> {
     orGap(visit, 'rates', async () => {
       found.info = await infoOf(ask)
     }),
+    orGap(visit, 'clients', async () => {
+      if (visit.usage) found.loads = loadsBetween(visit.usage, await usageOf(ask))
+    }),
     orGap(visit, 'hot keys', async () => {
       if (visit.countsHotKeys) found.hot = hotKeysOf(await hotSession(ask))
     }),
   ])
+}
+
+interface Usage {
+  readonly atMs: number
+  /** The rows of LATENCY CLIENTS, by their texts. */
+  readonly rows: Map<string, [user: string, name: string, host: string, ...counts: number[]]>
+}
+
+async function usageOf(ask: Ask): Promise<Usage> {
+  const rows = await ask<[string, string, string, ...number[]][]>('LATENCY', 'CLIENTS')
+  return { atMs: performance.now(), rows: new Map(rows.map(row => [row.slice(0, 3).join(' '), row])) }
+}
+
+function loadsBetween(before: Usage, after: Usage): Load[] {
+  const seconds = (after.atMs - before.atMs) / 1000
+  return [...after.rows].flatMap(([key, [user, name, host, ...counts]]) => {
+    const [, , , ...earlier] = before.rows.get(key) ?? []
+    const [usec = 0, calls = 0, bytesIn = 0, bytesOut = 0] = counts.map(
+      (count, at) => (count - (earlier[at] ?? 0)) / seconds,
+    )
+    const client = name === '' ? host : `${host} (${name})`
+    return calls + bytesOut > 0 ? { user, client, time: usec / 1e6, calls, bytesIn, bytesOut } : []
+  })
 }
 
 type SlowEntry = [

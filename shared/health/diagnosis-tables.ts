@@ -53,7 +53,7 @@ export function tablesOf(diagnosis: Diagnosis): Table[] {
       client: excerpt(row.client) || '-',
       request: excerpt(row.words.join(' ')),
     })),
-    ...(showsData ? ofKeys(diagnosis) : []),
+    ...(showsData ? [...ofClients(diagnosis), ...ofKeys(diagnosis)] : []),
     table('Restorable window', 'of continuous backups', primaries, ({ server, backup }) => ({
       server,
       window: windowOf(backup),
@@ -79,6 +79,25 @@ function ofCommands(title: string, note: string, rows: Diagnosis['commands']): T
     p50: ifKnown(row.p50Usec, percentile),
     p99: ifKnown(row.p99Usec, percentile),
   }))
+}
+
+function ofClients({ clients, users }: Diagnosis): Table[] {
+  const cells = (row: Diagnosis['clients'][number]): Record<string, string> => ({
+    server: row.server,
+    time: percent(row.time),
+    'commands/s': whole(row.calls),
+    'in/s': size(Math.round(row.bytesIn)),
+    'out/s': size(Math.round(row.bytesOut)),
+    user: excerpt(row.user),
+  })
+  const note = "shares of each server's time during the sample"
+  return [
+    table('Load by client', note, clients, row => ({
+      ...cells(row),
+      client: excerpt(row.client) || '(others)',
+    })),
+    table('Load by user', note, users, cells),
+  ]
 }
 
 function ofKeys({ hotKeys, bigKeys, prefixes, scanned }: Diagnosis): Table[] {

@@ -58,6 +58,8 @@ const HABIT = { usec: 10_000, calls: 5, share: 0.01 }
 const BIG_KEY = { bytes: 16 * 2 ** 20, least: 2 ** 20, share: 0.1 }
 const HOT_KEY = { share: 0.2, opsPerSecond: 1000, cpu: 0.5 }
 const CPU_SHARE = 0.8
+/** The share of a server's time from which one client is a finding. */
+const CLIENT_SHARE = 0.3
 const DISK_WAIT_MS = 500
 const GOOD_HIT_RATE = 0.8
 const HIT_RATE = { least: 0.5, lookups: 10_000 }
@@ -100,6 +102,7 @@ export function diagnose(
     ...ofSlowCommands(figures, now).take(SHOWN.findings),
     ...figures.servers.flatMap(server => [...ofLoad(server, problems), ...ofEvictions(server)]),
     ...ofBigKeys(figures).take(SHOWN.findings),
+    ...ofClients(figures).take(SHOWN.findings),
     ...ofHotKeys(figures).take(SHOWN.findings),
     ...ofFailovers(figures, now),
     ...ofHitRate(figures),
@@ -116,6 +119,8 @@ export function diagnose(
     commands: figures.commands.slice(0, SHOWN.rows),
     housekeeping: figures.housekeeping.slice(0, SHOWN.rows),
     slow: figures.slow.slice(0, SHOWN.rows),
+    clients: figures.clients.slice(0, SHOWN.rows),
+    users: figures.users.slice(0, SHOWN.rows),
     hotKeys: figures.hotKeys.slice(0, SHOWN.rows),
     bigKeys: figures.bigKeys.slice(0, SHOWN.rows),
     prefixes: figures.prefixes.slice(0, SHOWN.rows),
@@ -272,6 +277,20 @@ function* ofBigKeys({ bigKeys }: Figures): Symptoms {
       code: 'big-key',
       facts: `The ${type} "${excerpt(key)}" in database ${db} of ${server} takes ${size(bytes)}${ofLimit}.`,
       remedy: 'Trim it, or split it into several keys. Until then, read it in parts.',
+    }
+  }
+}
+
+function* ofClients({ clients }: Figures): Symptoms {
+  for (const { server, user, client, time, calls } of clients) {
+    if (time < CLIENT_SHARE || client === '') continue
+    yield {
+      severity: 'warning',
+      code: 'noisy-client',
+      facts:
+        `The client ${excerpt(client)} of the user ${excerpt(user)} takes ${percent(time)} of the time of ` +
+        `${server}, with ${count(Math.round(calls), 'command')} a second.`,
+      remedy: 'Make it send fewer or cheaper commands. CLIENT KILL ends its connections at once.',
     }
   }
 }

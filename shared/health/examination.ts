@@ -20,6 +20,18 @@ export interface HotKey {
   readonly trafficShare: number
 }
 
+/** What the connections of one user, name and host have cost during the sample, for each second. */
+export interface Load {
+  readonly user: string
+  /** The host, and the name if there is one; '' for those beyond the server's limit. */
+  readonly client: string
+  /** The share of the time that the server spent in their commands. */
+  readonly time: number
+  readonly calls: number
+  readonly bytesIn: number
+  readonly bytesOut: number
+}
+
 export interface BigKey {
   readonly db: number
   readonly key: string
@@ -51,6 +63,7 @@ export interface Examination {
   info: Fields
   slow: SlowCall[]
   hot: HotKey[]
+  loads?: Load[]
   scan: KeyScan | null
   /** What could not be measured, and why, as phrases. */
   readonly gaps: string[]

@@ -7,6 +7,7 @@ import {
   type Examination,
   type HotKey,
   heaviest,
+  type Load,
   type Prefix,
   type SlowCall,
 } from './examination.ts'
@@ -58,6 +59,9 @@ export interface Figures {
   readonly housekeeping: readonly CommandFigures[]
   /** The recent ones come first. */
   readonly slow: readonly On<SlowCall & { readonly isRecent: boolean }>[]
+  readonly clients: readonly On<Load>[]
+  /** The sums of each user's clients on each server. */
+  readonly users: readonly On<Load>[]
   readonly hotKeys: readonly On<HotKey>[]
   /** Under the primary of their shard. */
   readonly bigKeys: readonly On<BigKey & { readonly limitBytes: number }>[]
@@ -86,12 +90,16 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
     slow.map(call => ({ ...call, server: where, isRecent: now - call.at < RECENT_MS })),
   )
   const hot = all.flatMap(({ where, hot }) => hot.map(key => ({ ...key, server: where })))
+  const clients = all.flatMap(({ where, loads = [] }) => loads.map(load => ({ ...load, server: where })))
+  const users = Map.groupBy(clients, ({ server, user }) => `${server} ${user}`).values()
   const big = all.flatMap(each => each.scan?.biggest.map(key => ({ ...key, ...primaryOf(each, all) })) ?? [])
   return {
     servers,
     commands: commandsOf(all, 'users'),
     housekeeping: commandsOf(all, 'own'),
     slow: slow.sort((a, b) => Number(b.isRecent) - Number(a.isRecent) || b.ownUsec - a.ownUsec),
+    clients: heaviest(clients, ({ time }) => time),
+    users: heaviest(users.map(totalOf), ({ time }) => time),
     hotKeys: heaviest(hot, key => shareOf(key) * loads.get(key.server)!),
     bigKeys: heaviest(big, ({ bytes }) => bytes),
     prefixes: heaviest(prefixes.values(), ({ bytes }) => bytes),
@@ -102,6 +110,12 @@ export function figuresOf(all: readonly Examination[], now: number): Figures {
     },
     failovers: failoversOf(all),
   }
+}
+
+function totalOf(loads: readonly On<Load>[]): On<Load> {
+  const of = (what: 'time' | 'calls' | 'bytesIn' | 'bytesOut'): number => sum(loads, load => load[what])
+  const figures = { time: of('time'), calls: of('calls'), bytesIn: of('bytesIn'), bytesOut: of('bytesOut') }
+  return { ...loads[0]!, client: '', ...figures }
 }
 
 /** What sentinels and tools send now and then. */

@@ -1,8 +1,8 @@
 /** What servers, sentinels, proxies and tools send all the time. Applications send some of them too. */
 const HOUSEKEEPING = new Set(
   (
-    'acl auth client cluster config deployment hello hotkeys info latency|clients memory|scan multi ping proxy ' +
-    'psync replconf role select slowlog'
+    'acl auth client cluster config deployment hello hotkeys info latency|clients memory|scan multi ' +
+    'ping proxy psync replconf role select slowlog'
   ).split(' '),
 )
 

@@ -36,6 +36,24 @@ test("reads an operator's measurement of hot keys, and never discards it", async
   expect(String(await ask(server, 'HOTKEYS GET'))).toContain('user:1')
 })
 
+test('names the client that takes the most time, although its connections are short', async () => {
+  await ask(server, 'ACL SETUSER report on >pw ~* +@all', ['RPUSH', 'list', ...Array(2000).keys()])
+  const sorts = ['AUTH report pw', 'CLIENT SETNAME nightly', ...Array(200).fill('SORT list LIMIT 0 1')]
+  let isOver = false
+  const [{ clients, users }] = await Promise.all([
+    diagnosis(server).finally(() => (isOver = true)),
+    (async () => {
+      for (let runs = 0; !isOver && runs < 10_000; runs++) await ask(server, ...sorts)
+    })(),
+  ])
+  expect([clients[0].client, clients[0].user, users[0].user]).toEqual([
+    '127.0.0.1 (nightly)',
+    'report',
+    'report',
+  ])
+  await ask(server, 'DEL list')
+})
+
 test("keeps the sentinels' hellos apart from the messages of users", async () => {
   const hello = 'PUBLISH __sentinel__:hello x'
   await ask(server, hello, 'CONFIG RESETSTAT', hello, hello, 'PUBLISH news x')

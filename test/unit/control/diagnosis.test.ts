@@ -28,11 +28,14 @@ function server(fields: Fields, more: Partial<Examination> = {}): Examination {
 const of = (...servers: Examination[]) => diagnose({ servers, silent: [], showsData: true }, NOW)
 const slow = (at: number, ownUsec = 5e6, length = 1) =>
   Array.from({ length }, () => ({ at, usec: 5e6, ownUsec, words: ['eval'], client: '' }))
+const load = { user: 'app', client: '10.0.0.5', time: 0.6, calls: 900, bytesIn: 1, bytesOut: 1 }
 const hot = [{ key: 'k', callShare: 0.9, timeShare: 0.9, trafficShare: 0.9 }]
 
 test.each([
   ['', server({ used_memory: '700' }, { hot, slow: slow(NOW - 3_600_000) })],
   ['', server({ used_memory: '990', maxmemory_policy: 'allkeys-lru' })],
+  ['', server({}, { loads: [{ ...load, time: 0.2 }] })],
+  ['warning noisy-client', server({}, { loads: [load] })],
   ['', server({ keyspace_misses: '10000' })],
   ['', server({ evicted_keys: '5', keyspace_hits: '95', keyspace_misses: '5' })],
   ['', server({}, { slow: slow(NOW, 3000, 100) })],
