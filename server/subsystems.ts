@@ -137,6 +137,7 @@ export interface LazyCode {
   rare(): Record<RareCommand, Run> & {
     addMany(ctx: NodeContext, args: Args, isUnique: boolean): void
     addOne(ctx: NodeContext, args: Args, isUnique: boolean): void
+    answerBackup(ctx: NodeContext, args: Args): boolean
     answerRestore(ctx: NodeContext, args: Args): boolean
     moveElements(ctx: NodeContext, args: Args, timeoutAt: number): void
     runBitfield(ctx: NodeContext, args: Args, readOnly: boolean): void
@@ -179,6 +180,7 @@ export interface Subsystems {
   readonly backups: {
     /** The history on this server's disk. It may be one from before `backup-to` named a store. */
     readonly ownStore: StorePort
+    readonly disk: { readonly lackBytes: number }
     readonly misses: { watch(restorer: Client): void; takenBack(restorer: Client): number }
     status(): BackupStatus
     /** Before FLUSHDB, or with -1 FLUSHALL, deletes that many keys. Returns its time in the backups, or 0. */

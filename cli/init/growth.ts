@@ -36,7 +36,7 @@ const OF_BACKEND = 'sentinels|primary-name|sentinel-user|sentinel-pass|deploymen
 const OF_SHARDS = 'cross-shard-writes|pipeline-order'
 
 /** The deployment that is to move. */
-export interface Former extends LastRun {
+interface Former extends LastRun {
   readonly output: Output
   readonly text: string
   /** The flags that follow from it. */
@@ -121,11 +121,18 @@ function growerOf(plan: Plan, former: Former, lines: readonly string[]): string 
     .filter(line => !line.endsWith(' no'))
     .map(line => ` --${line.replace(/ yes$/, '')}`)
     .join('')
-  const create = `tool cluster create ${shellWord(serversIn(plan).map(addressText).join())} --replicas ${COPIES - 1}`
+  const nodes = shellWord(serversIn(plan).map(addressText).join())
+  const create = `tool cluster create ${nodes} --replicas ${COPIES - 1}`
   return `#!/bin/sh
 # Starts the shards, moves the deployment to them, and stops its servers and sentinels. It may be run again.
-# It takes the flags of "holdfast cluster adopt". Until the switch, --drop gives the move up.
 set -eu
+# Other flags could make the tool succeed without a move.
+for word; do
+  case $word in
+    --for | --for=* | --force | --drop | [0-9]*) ;;
+    *) echo 'This takes --for <time> and --force. Until the switch, --drop gives the move up.' >&2 && exit 1 ;;
+  esac
+done
 cd -- "$(dirname -- "$0")"
 export HOLDFAST_PASSWORD="\${HOLDFAST_PASSWORD:-$(cat secrets/password)}"${strictness(plan)}
 tool() { ${programWords(true)} "$@"${plan.tls ? ` --cacert ${CA_FILE}` : ''}; }
@@ -139,9 +146,11 @@ ${deliveryOf('.', 'sh holdfast-init/$host/$script').join('\n').replace(/^/gm, ' 
 }
 
 case " $* " in
-  *' --dry-run '*) echo 'To change nothing, run "holdfast check --shards".' >&2 && exit 1 ;;
   *' --drop '*)
     [ ! -e ${GROWN} ] || { echo 'The deployment has moved to its shards already.' >&2 && exit 1; }
+    tool cluster adopt ${sentinels} --drop
+    # Another run may have switched meanwhile. None can once the nodes have stopped.
+    on '${HOST_SCRIPT} halt' ${plan.hosts.join(' ')}
     tool cluster adopt ${sentinels} --drop
     on '${HOST_SCRIPT} drop' ${plan.hosts.join(' ')}
     exit
@@ -162,6 +171,10 @@ echo 'The move has ended. You may delete /var/lib/holdfast and /var/lib/holdfast
 /** @param isOld its proxy serves the URL */
 function hostScriptOf({ services }: Plan, host: string, isOld: boolean): string {
   const added = services.filter(each => each.host === host && (each.kind === 'server' || !isOld))
+  const each = (steps: string): string =>
+    added
+      .map(({ unit, configFile }) => `    if is_ours ${configFile}; then ${steps} ${unit} ${configFile}; fi`)
+      .join('\n')
   return `#!/bin/sh
 # The steps of ${GROWER} on ${host}, as root.
 set -eu
@@ -172,6 +185,13 @@ etc=${CONFIG_DIRECTORY}
 remove() {
   [ ! -e "/etc/systemd/system/$1.service" ] || systemctl disable --now "$1.service"
   rm -f "/etc/systemd/system/$1.service" "/etc/systemd/system/$1.socket"
+}
+# A file of that name may belong to another deployment.
+is_ours() { grep -qsE "^deployment-id \\"?$(sed -n 's/^deployment-id //p' "$1")\\"?\\$" "$etc/$1"; }
+halt() { [ ! -e "/etc/systemd/system/$1.service" ] || systemctl stop "$1.service"; }
+drop() {
+  remove "$1"
+  rm -rf "/var/lib/$1" "/var/cache/$1" "$etc/$2.set" "$etc/$2"
 }
 
 case $1 in
@@ -189,8 +209,11 @@ case $1 in
     remove holdfast-sentinel
     for file in $etc/redis.conf $etc/sentinel.conf; do [ ! -e $file ] || mv $file $file.before-shards; done
     ;;
+  halt)
+${each('halt')}
+    ;;
   drop)
-${added.map(({ unit, configFile }) => `    remove ${unit}\n    rm -rf /var/lib/${unit} /var/cache/${unit} $etc/${configFile} $etc/${configFile}.set`).join('\n')}
+${each('drop')}
     ;;
 esac
 systemctl daemon-reload

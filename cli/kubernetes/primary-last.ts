@@ -28,7 +28,7 @@ const MOVED_WITHIN_MS = 10_000
  */
 export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
   const state = await Promise.try(stateAt, env.HOLDFAST_STATE_FILE ?? '').catch(() => null)
-  if (state !== null && hasShards(state))
+  if (state !== null && (hasShards(state) || state.growth?.isSwitched))
     throw new Error('the release has moved to shards, and cannot go back to a revision with sentinels')
   try {
     if (keepsServers(env)) return 'The servers are not replaced, so the primary stays where it is'

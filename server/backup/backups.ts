@@ -72,7 +72,7 @@ export class Backups implements LocalBackups {
   /** Empty while backups are off. */
   location = ''
   readonly ownStore: StorePort
-  private readonly disk: OwnDisk
+  readonly disk: OwnDisk
   readonly misses: Misses
   private readonly files: Files
   private readonly reporter: Reporter

@@ -103,6 +103,9 @@ describe('by helm', () => {
     onTestFinished(() => clearInterval(timer))
     await set({})
     await release.untilEvent(/blocker: RENAME has keys of several slots/)
+    expect(await release.untilEvent(/ChangeBlocked: The move to shards is refused/)).not.toMatch(
+      /ChangeBlocked.*report/,
+    )
     expect(await release.events()).not.toContain('The shards start')
   })
 

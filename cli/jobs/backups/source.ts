@@ -222,7 +222,8 @@ async function* untilShards(history: ShardHistory, sinceMs: number): AsyncGenera
 
 /** Why there are no backups, if the deployment has told. */
 function lackIn({ folder, isFormer, isOfOtherSite, lag, location }: Told): string | null {
-  if (isFormer && location === LOCAL) return 'That was before the move to shards, whose history has expired.'
+  if (isFormer && location === LOCAL)
+    return 'That was before the move to shards. Its history has expired, or has not come along.'
   if (!isOfOtherSite) return lag
   if (location === LOCAL)
     return (

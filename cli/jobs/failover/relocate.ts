@@ -1,5 +1,5 @@
 /**
- * `holdfast members relocate`: all servers have new addresses, so neither they nor the sentinels find each other.
+ * `holdfast members relocate`: all servers have new addresses, so no member finds the others.
  * It refuses wherever the data of a named server might be the wrong one to discard.
  */
 

@@ -29,6 +29,8 @@ export interface GrowthFlags extends FitnessFlags {
   readonly isJudged?: boolean
   /** Where the proxies are to find the shards, if the nodes' addresses do not last. */
   readonly seeds?: Growth['nodes']
+  /** Is called, perhaps often, once the move is decided. */
+  readonly switched?: () => void
 }
 
 /** @param from the old deployment; `to` is the cluster */
@@ -60,6 +62,7 @@ export async function growToShards(from: Operation, to: Operation, flags: Growth
       if (record?.stage === 'moved') {
         if (record.deployment !== idOf(cluster))
           throw new Refusal(`the deployment has moved to another cluster, ${record.deployment}`)
+        flags.switched?.()
         return { steps: [], result: undefined, settle: () => leftovers(from, to, sides) }
       }
       const shards = count(cluster.shards.filter(hasSlots).length, 'shard')

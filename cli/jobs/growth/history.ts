@@ -13,7 +13,7 @@ import type { Sides } from './sides.ts'
 /** The folders of a history, and whether each has a further level. A snapshot comes after its parts. */
 const FOLDERS = { facts: false, parts: true, log: true, snapshots: false, flushes: false, restores: false }
 
-/** All nodes of one shard get it, whose disks are as large as the old ones. A second run adds what they lack. */
+/** All nodes of one shard get it. A second run adds what they lack. */
 export async function carryHistory(from: Operation, to: Operation, sides: Sides): Promise<void> {
   const { cluster, primary, site } = sides
   if (primary.info!.backup?.location !== LOCAL) return

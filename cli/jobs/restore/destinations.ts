@@ -15,7 +15,8 @@ import type { Origin } from './origin.ts'
 /** The second file of a backup would delete the keys of the first. */
 const NO_REPLACE =
   'An RDB file may hold only one shard, so a cluster takes it only without --replace. For the backup of a ' +
-  'cluster, give the name that "holdfast backups save" got. Or send FLUSHALL to each primary, and use --merge.'
+  'cluster, give the name that "holdfast backups save" got. Or send FLUSHALL to each primary, and use ' +
+  '--merge.'
 
 /** The primaries of a target, with a connection to each. */
 export class Destinations implements Disposable {

@@ -3,6 +3,7 @@
  * the old primary knows whether the move has switched meanwhile.
  */
 import { operate } from '../../core/operation/operation.ts'
+import { Refusal } from '../../core/operation/refusal.ts'
 import { releaseTarget } from '../access.ts'
 import { type Api, nullIfMissing } from '../api.ts'
 import { StatefulSets } from '../cluster/stateful-sets.ts'
@@ -34,10 +35,10 @@ export class DroppedShards {
     if (state.growth === undefined && sets.length === 0) return null
     const { isAdmitted = false, claims: noted = [] } = state.growth ?? {}
     const same = { state, steps: [], waits: 'The shards of a dropped move are being removed.' }
-    if (isAdmitted && (await this.drop()) === 'moved') return { ...same, warning: TOO_LATE }
+    if ((await this.drop(isAdmitted)) === 'moved') return { ...same, warning: TOO_LATE }
     const claims = [...new Set([...noted, ...(await this.claimsOf(sets))])]
     if (state.growth === undefined || claims.length > noted.length)
-      return { ...same, state: { ...state, growth: { isAdmitted, claims } } }
+      return { ...same, state: { ...state, growth: { ...state.growth, isAdmitted, claims } } }
     for (const { metadata } of sets) await this.sets.delete(metadata)
     if (sets.length > 0 || listed.pods.some(isOfShard)) return same
     for (const name of claims) await this.api.ask('DELETE', `${this.claims}/${name}`).catch(nullIfMissing)
@@ -45,9 +46,13 @@ export class DroppedShards {
     return { ...same, state: { ...state, growth: undefined }, steps }
   }
 
-  private async drop(): Promise<string> {
+  /** A deployment that cannot grow refuses the question. */
+  private async drop(isAdmitted: boolean): Promise<string> {
     const { dropGrowth } = await import('../../jobs/growth/growth.ts')
-    return operate(releaseTarget(this.env), { waitMs: PRIMARY_WITHIN_MS, gaveUp: lack => lack }, dropGrowth)
+    const options = { waitMs: PRIMARY_WITHIN_MS, gaveUp: (lack: string) => lack }
+    return operate(releaseTarget(this.env), options, dropGrowth).catch(error =>
+      error instanceof Refusal && !isAdmitted ? 'none' : Promise.reject(error),
+    )
   }
 
   /** One that is older than its StatefulSet has the data of an earlier installation. */

@@ -23,8 +23,14 @@ import type { Wish } from './wish.ts'
 
 /** After a failure that may pass. Each try costs the primary a snapshot, so it doubles. */
 const RETRY_MS = { first: 10_000, most: 1_800_000 }
-const FINDINGS_MAX = 3
-const WAYS = 'Then upgrade the release again, or drop the move with cluster.enabled=false.'
+/** These lines name keys and clients. So they become events, and stay out of the open port's findings. */
+const TELLING = /^(note|blocker|unchecked|These|The history)/
+const EVENTS_MAX = 20
+const WHY = "The manager's events and its log say why."
+const REFUSED =
+  `The move to shards is refused. ${WHY} Mend that and upgrade the release again, or drop the move with ` +
+  'cluster.enabled=false.'
+const FAILED = `The move to shards has failed, and is tried again. ${WHY}`
 
 /** The variable HOLDFAST_GROWTH. */
 interface Terms {
@@ -49,12 +55,13 @@ export class Growth {
   private readonly log: (text: string) => void
   private readonly flags: GrowthFlags
   private run: Run | null = null
-  /** A move that was refused, or that another manager has begun, watches the applications again. */
-  private isJudged = false
-  private failure: { text: string; count: number; retryAt: number } | null = null
+  private hasSwitched = false
+  private retry = { count: 0, at: 0 }
 
   constructor(env: NodeJS.ProcessEnv, shards: ShardKeeper, log: (text: string) => void) {
     const { watchSeconds, force, grown }: Terms = JSON.parse(required(env, 'HOLDFAST_GROWTH'))
+    // The last is the Service, which also leads to the old servers.
+    const seeds = grown.proxy.shards!.split(',').slice(0, -1)
     this.env = env
     this.shards = shards
     this.log = log
@@ -63,78 +70,72 @@ export class Growth {
       for: watchSeconds,
       force,
       isUnattended: true,
+      isJudged: true,
       crossShardWrites: grown.proxy['cross-shard-writes'] === 'yes',
       pipelineOrder: grown.proxy['pipeline-order'] as GrowthRecord['order'],
-      // The last is the Service, which also leads to the old servers.
-      seeds: grown.proxy
-        .shards!.split(',')
-        .slice(0, -1)
-        .map(text => peerOf(text, 'HOLDFAST_GROWTH')),
+      seeds: seeds.map(text => peerOf(text, 'HOLDFAST_GROWTH')),
+      switched: () => (this.hasSwitched = true),
     }
   }
 
   async next(state: State, wish: Wish, { busSecret, problems }: Wanted): Promise<Next> {
-    const { run, failure, flags } = this
-    const { isAdmitted = false, refusal } = state.growth ?? {}
-    const digest = hash('sha256', JSON.stringify([wish, flags]))
+    const { run } = this
+    const { isAdmitted = false, isSwitched, refused } = state.growth ?? {}
+    const digest = hash('sha256', JSON.stringify([wish, this.flags]))
     const same = { state, steps: [], waits: null }
-    if (busSecret === undefined) return { ...same, warning: problems.join(' ') }
-    if (refusal?.wish === digest) return { ...same, warning: refusal.text }
-    if (run === null) {
-      if (failure !== null && Date.now() < failure.retryAt) return { ...same, warning: failure.text }
-      return { ...same, waits: await (isAdmitted ? this.move() : this.judge()) }
+    const noting = (changes: NonNullable<State['growth']>, steps: readonly string[]): Next => {
+      const growth = { ...state.growth, refused: undefined, ...changes }
+      return { ...same, state: { ...state, busSecret: busSecret!, growth }, steps: steps.map(inChartWords) }
     }
+    if (busSecret === undefined) return { ...same, warning: problems.join(' ') }
+    if (this.hasSwitched && !isSwitched) return noting({ isAdmitted: true, isSwitched: true }, [])
+    if (refused === digest) return { ...same, warning: REFUSED }
+    if (run === null && Date.now() < this.retry.at) return { ...same, warning: FAILED }
+    if (run === null) return { ...same, waits: await this.begin(isAdmitted) }
     if (run.failure === undefined) return { ...same, waits: run.line }
     this.run = null
-    if (run.failure === null) {
-      this.failure = null
-      this.isJudged = true
-      return { ...same, ...(isAdmitted ? this.moved(state, wish) : admitted({ ...state, busSecret }, run)) }
-    }
-    const text = inChartWords([
-      'The move to shards has stopped.',
-      ...run.told.slice(0, FINDINGS_MAX),
-      run.failure.message,
-    ])
-    if (run.failure instanceof Refusal) {
-      this.isJudged = false
-      const growth = { ...state.growth, isAdmitted, refusal: { wish: digest, text: `${text} ${WAYS}` } }
-      return { ...same, state: { ...state, growth }, warning: growth.refusal.text }
-    }
-    const count = (failure?.count ?? 0) + 1
-    const retryAt = Date.now() + Math.min(RETRY_MS.most, RETRY_MS.first * 2 ** (count - 1))
-    this.failure = { text: `${text} It is tried again.`, count, retryAt }
-    return { ...same, warning: this.failure.text }
+    const told = run.told.slice(0, EVENTS_MAX)
+    if (run.failure === null && isAdmitted) return { ...same, ...this.moved(state, wish, told) }
+    if (run.failure === null)
+      return noting({ isAdmitted: true }, [...told, 'The shards start, and the release moves to them.'])
+    // The shards stop again, so that other changes can go on.
+    if (run.failure instanceof Refusal && !isSwitched)
+      return noting({ isAdmitted: false, refused: digest }, [...told, run.failure.message])
+    this.log(run.failure.message)
+    const pauseMs = Math.min(RETRY_MS.most, RETRY_MS.first * 2 ** this.retry.count)
+    this.retry = { count: this.retry.count + 1, at: Date.now() + pauseMs }
+    return { ...same, warning: FAILED }
   }
 
-  private judge(): string {
-    return this.start('The applications are being watched.', from => expectMovable(from, this.flags))
-  }
-
-  /** The shards may begin empty only while the old servers have all data. */
-  private async move(): Promise<string> {
-    const { env, flags, isJudged, shards } = this
-    const { record } = await operate(releaseTarget(env), {}, lookAtOld)
-    shards.isNew = record?.stage !== 'moved'
-    if (shards.isNew && shards.pending !== null) return shards.pending
-    shards.isNew = false
+  /** Returns what it does, or waits for. */
+  private async begin(isAdmitted: boolean): Promise<string> {
+    const { env, flags, shards } = this
+    const hasMoved = await operate(releaseTarget(env), {}, lookAtOld).then(
+      ({ record }) => record?.stage === 'moved',
+      // The job says so too, and that is kept.
+      error => (error instanceof Refusal ? false : Promise.reject(error)),
+    )
+    this.hasSwitched ||= hasMoved
+    if (!isAdmitted && hasMoved) return 'The move has switched.'
+    if (!isAdmitted)
+      return this.start('The applications are being watched.', from => expectMovable(from, flags))
+    // The shards may begin empty only while the old servers have all data.
+    shards.isNew = !hasMoved && shards.pending !== null
+    if (shards.isNew) return shards.pending!
     return this.start('The data is being copied to the shards.', from =>
-      operate(targetOf(env, flags.seeds!), from.options, to =>
-        growToShards(from, to, { ...flags, isJudged }),
-      ),
+      operate(targetOf(env, flags.seeds!), from.options, to => growToShards(from, to, flags)),
     )
   }
 
   private start(line: string, work: (from: Operation) => Promise<void>): string {
     const run: Run = { line, told: [] }
-    const tell = (text: string): void => {
-      this.log(text)
-      if (/^(note|blocker|unchecked|These)/.test(text)) run.told.push(text)
-      run.line = `${line} ${text.trim()}`
-    }
     const warn = (text: string): void => {
       this.log(text)
-      if (/^(blocker|unchecked)/.test(text)) run.told.push(text)
+      if (TELLING.test(text)) run.told.push(text)
+    }
+    const tell = (text: string): void => {
+      warn(text)
+      if (!TELLING.test(text)) run.line = `${line} ${text.trim()}`
     }
     const options: OperationOptions = { title: 'cluster adopt', tell, warn, gaveUp: lack => lack }
     this.run = run
@@ -145,27 +146,22 @@ export class Growth {
     return line
   }
 
-  private moved(state: State, { fixed, former }: Wish): Pick<Next, 'state' | 'steps'> {
+  /** @param told says so if the former volumes are still needed */
+  private moved(state: State, { fixed, former }: Wish, told: string[]): Pick<Next, 'state' | 'steps'> {
     const claims = Object.entries(former!.servers).flatMap(([set, size]) =>
       Array.from({ length: size }, (_, n) => `data-${set}-${n}`),
     )
     const removal = kubectl(ownRelease()!, `delete pvc --ignore-not-found ${claims.join(' ')}`)
+    const advice = told.join(' ') || `When the former servers have stopped, you may run "${removal}".`
     return {
       state: { ...state, fixed, growth: undefined, grown: this.grown },
-      steps: [
-        `The shards serve the URL now. When the former servers have stopped, you may run "${removal}".`,
-      ],
+      steps: [`The shards serve the URL now. ${advice}`],
     }
   }
 }
 
-function admitted(state: State, { told }: Run): Pick<Next, 'state' | 'steps'> {
-  const growth = { ...state.growth, isAdmitted: true, refusal: undefined }
-  return { state: { ...state, growth }, steps: [...told, 'The shards start, and the release moves to them.'] }
-}
-
-function inChartWords(sentences: readonly string[]): string {
-  return spelled(sentences.join(' '))
+function inChartWords(text: string): string {
+  return spelled(text)
     .replaceAll('--force', 'cluster.growth.force=true')
     .replaceAll("give the proxy 'cross-shard-writes yes'", 'set proxy.crossShardWrites=true')
 }

@@ -66,7 +66,9 @@ export async function manage(env: NodeJS.ProcessEnv, log: (text: string) => void
     shards &&
       repeat(async () => {
         shards.wantedSizes = reconciler.wantedSizes
-        return reconciler.keepsShards ? shards.round() : PAUSE_MS.state
+        if (reconciler.keepsShards) return shards.round()
+        shards.pending = 'The shards have not started.'
+        return PAUSE_MS.state
       }),
   ])
 }

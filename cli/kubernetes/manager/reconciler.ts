@@ -41,6 +41,11 @@ const BLOCKED_MS = 60_000
 /** Longer than a new pod waits to be found. */
 const STALLED_MS = 120_000
 
+const OF_SHARDS = 'The volumes are those of a release that has moved to shards. Set cluster.enabled=true.'
+const OF_SENTINELS =
+  'The volumes are those of an unfinished move to shards. Go on with cluster.growth.enabled=true, ' +
+  'and remove that value when the release has moved.'
+
 /** What a round has read. `isMarked`: the release is marked as founded. */
 interface Round extends Sight {
   readonly secret: Secret
@@ -143,7 +148,7 @@ export class Reconciler {
     this.keepsShards = hasShards(state) || state.growth?.isAdmitted === true
     this.wantedSizes = wish.servers
     const inForce = hasShards(state) ? wish : (wish.former ?? wish)
-    const own = workloadsOf(ofMode(listed, hasShards(state)), inForce)
+    const own = { ...workloadsOf(ofMode(listed, hasShards(state)), inForce), lives: workloads.lives }
     const round = { secret, state, wish: inForce, workloads: own, isMarked: mark === 'set' }
     this.sight = round
     if (wish.former === undefined) {
@@ -192,7 +197,7 @@ export class Reconciler {
     const next = isServing
       ? await this.advance(state, wish, wanted, workloads, isStalled)
       : beforeServing(state, wish, wanted, hasServed)
-    const grown = wish.former && (this.growth?.grown ?? state.grown)
+    const grown = hasShards(next.state) ? (this.growth?.grown ?? state.grown) : undefined
     if (await this.write(secret, state, { ...next.state, isRendered: wish.revision === 0, grown })) {
       for (const step of next.steps) await this.tell(step)
       return PAUSE_MS.working
@@ -266,8 +271,12 @@ export class Reconciler {
     if (volumes.size > 0) this.heardAt ??= Date.now()
     const past = pastOf(whole.former ?? whole, volumes, pods, Date.now() - (this.heardAt ?? Date.now()))
     if (typeof past === 'string') return this.wait(past)
-    const hasMoved = past.found !== null && isState(past.found) && hasShards(past.found)
-    const wish = hasMoved ? whole : (whole.former ?? whole)
+    const had = past.found !== null && isState(past.found) ? hasShards(past.found) : null
+    const wish = had ? whole : (whole.former ?? whole)
+    if (had !== null && had !== hasShards(wish) && !past.running) {
+      this.warnings = [had ? OF_SHARDS : OF_SENTINELS]
+      return this.wait(this.warnings[0]!)
+    }
     const wanted = await this.sources.read(wish, past.found)
     this.warnings = wanted.problems
     const state = past.running ?? firstState(wish, wanted, past.found)

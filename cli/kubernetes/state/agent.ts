@@ -91,9 +91,16 @@ export class Agent {
   proxyArgs(given: readonly string[]): string[] {
     const state = this.state!
     const pairs = given.flatMap((word, at) => (at % 2 === 0 ? [[word.slice(2), given[at + 1]]] : []))
-    const moved = state.grown && { sentinels: undefined, 'primary-name': undefined, ...state.grown.proxy }
+    const moved = !hasShards(this.own) &&
+      state.grown && { sentinels: undefined, 'primary-name': undefined, ...state.grown.proxy }
     const all = { ...Object.fromEntries(pairs), ...moved, ...this.transport(state), ...linksOf(state) }
     return pairsOf(all).flatMap(([name, value]) => [`--${name}`, value])
+  }
+
+  /** Before the switch, the shards have only a part of the data, so no proxy may begin at them. */
+  private isEarly(state: State): boolean {
+    const isAdmitted = this.part === 'server' && state.growth?.isAdmitted
+    return hasShards(this.own) && !hasShards(state) && !isAdmitted
   }
 
   /** A proxy goes along to the shards, and keeps its values until the next upgrade. */
@@ -111,8 +118,7 @@ export class Agent {
     const { fixed, memory } = own
     if (memory && maxmemoryInForce(memory, state) === null) return lackOfMemory(memory, state)
     if (this.isLeftBehind(state)) return MOVED
-    if (hasShards(own) && !hasShards(state) && !state.growth?.isAdmitted)
-      return `the move to shards has not begun; see ${manager}`
+    if (this.isEarly(state)) return `the move to shards has not begun; see ${manager}`
     return changeOfFixed(state, { ...fixed, 'cluster.enabled': hasShards(state) })
   }
 
@@ -154,6 +160,7 @@ export class Agent {
     if (before === null) return
     const login = readCredentials(this.env)
     this.apply(state)
+    if (this.isEarly(state) && !this.isEarly(before)) return this.restart()
     if (this.part === 'task' || startOf(before) === startOf(state)) return
     const switches = before.hasTls !== state.hasTls
     if (!this.hasStarted || state.stage !== 'serving' || (switches && this.part !== 'server')) this.restart()

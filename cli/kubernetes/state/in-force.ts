@@ -63,7 +63,7 @@ function setVariables(env: NodeJS.ProcessEnv, state: State): void {
     HOLDFAST_QUORUM_WRITES: state.modes.quorumWrites === 'no' ? '' : state.modes.quorumWrites,
     HOLDFAST_RENDERED: state.isRendered ? 'yes' : '',
     HOLDFAST_SHARED_CONFIG: state.sharing,
-    ...(state.grown && { HOLDFAST_CLUSTER_SERVICE: state.grown.service }),
+    ...(state.grown && { HOLDFAST_CLUSTER_SERVICE: env.HOLDFAST_CLUSTER_SERVICE || state.grown.service }),
     HOLDFAST_PROXY_SERVICE: state.proxyService ? `${state.proxyService.host}:${state.proxyService.port}` : '',
   })
 }

@@ -71,8 +71,10 @@ const found = record({
 const growth = record({
   /** The applications are judged, so the pods of the shards may start. */
   isAdmitted: flag,
-  /** Why it has stopped, and a digest of the wish for which that holds. */
-  refusal: optional(record({ wish: anyString, text: anyString })),
+  /** It cannot be dropped any more. */
+  isSwitched: optional(flag),
+  /** A digest of the wish for which it is refused. */
+  refused: optional(anyString),
   /** Once it is dropped: the volume claims that were made for it. */
   claims: optional(strings),
 })

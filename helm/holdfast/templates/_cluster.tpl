@@ -26,12 +26,13 @@ holdfast.io/shard: {{ quote . }}
 
 {{- /*
 The annotations of a shard's StatefulSet, as JSON; takes the root and the shard. The manager reads the number of shards
-from the first. It alone deletes a shard that the values no longer have: one without slots, or one of a dropped move.
+from the first. It alone deletes a shard: one without slots, or one of a dropped move. A rollback to the time
+before a move must not.
 */ -}}
 {{- define "holdfast.shardAnnotations" -}}
 {{- $own := eq .shard "0" | ternary (dict "holdfast.io/shards" (toString (int .root.Values.cluster.shards))) dict -}}
 {{- if .root.Former }}{{ $_ := set $own "holdfast.io/growth" "true" }}{{ end -}}
-{{- if or .root.Former (ge (atoi .shard) (include "holdfast.shardsMin" . | atoi)) -}}
+{{- if or .root.Former (and .shard (include "holdfast.state" .root | fromJson).grown) (ge (atoi .shard) (include "holdfast.shardsMin" . | atoi)) -}}
 {{- $own = merge $own (dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false") -}}
 {{- end -}}
 {{- toJson $own -}}

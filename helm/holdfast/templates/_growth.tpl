@@ -12,7 +12,7 @@ root the key Former: another root, whose values are those of the mode with senti
 {{- $values := omit .Values "cluster" "proxy" -}}
 {{- $_ := set (deepCopy .Values.cluster) "enabled" false | set $values "cluster" -}}
 {{- $_ = mergeOverwrite (deepCopy .Values.proxy) (dict "crossShardWrites" "auto" "pipelineOrder" "connection") | set $values "proxy" -}}
-{{- $_ = set (omit . "Values") "Values" $values | set . "Former" -}}
+{{- $_ = set (set (omit . "Values") "Values" $values) "IsFormer" true | set . "Former" -}}
 {{- end -}}
 {{- end -}}
 

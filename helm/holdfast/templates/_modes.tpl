@@ -88,6 +88,9 @@ on a look into the cluster. Helm looks there only to refuse, to write its notes,
 {{- include "holdfast.refuse" (printf "%s: a running release cannot change this. Set it to %s again" $name (get $state.fixed $name | toJson)) -}}
 {{- end -}}
 {{- end -}}
+{{- if and (dig "growth" "isSwitched" false $state) (not .Values.cluster.enabled) (not .IsFormer) -}}
+{{- include "holdfast.refuse" "cluster.enabled: the release has moved to its shards already. Set it to true again" -}}
+{{- end -}}
 {{- if and (eq (get $state "stage") "serving") (not (has (include "holdfast.sharedConfig" .) (list "" $state.sharing))) -}}
 {{- include "holdfast.refuse" "server.sharedConfig: a running release cannot change this. Set it to auto" -}}
 {{- end -}}

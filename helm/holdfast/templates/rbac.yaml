@@ -74,13 +74,15 @@ Secret of the namespace; and all rights on Secrets are limited by name.
 {{- $claims := list }}
 {{- range $shard := untilStep (ternary (include "holdfast.shardsMin" . | atoi) 0 .Values.cluster.enabled) (include "holdfast.shardsMax" . | atoi) 1 }}
 {{- $shards = printf "%s-shard-%d" $name $shard | append $shards }}
-{{- range until (int $.Values.server.replicas) }}{{ $claims = printf "data-%s-shard-%d-%d" $name $shard . | append $claims }}{{ end }}
+{{- range until 7 }}{{ $claims = printf "data-%s-shard-%d-%d" $name $shard . | append $claims }}{{ end }}
 {{- end }}
+{{- if not .IsFormer }}
 # It deletes a shard that has given its slots away, and the shards of a move that is dropped.
 - {apiGroups: [apps], resources: [statefulsets], verbs: [delete], resourceNames: {{ toJson $shards }}}
+{{- end }}
 {{- if .Values.cluster.enabled }}
 {{ include "holdfast.rules.founder" . }}
-{{- else }}
+{{- else if not .IsFormer }}
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, delete], resourceNames: {{ toJson $claims }}}
 {{- end }}
 {{- end -}}

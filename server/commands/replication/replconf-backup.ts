@@ -28,6 +28,7 @@ function prepare(ctx: NodeContext, args: Args, verb: 'list' | 'get' | 'put'): vo
   prepared.delete(client)
   if (name.length > NAME_MAX || !NAME.test(name)) return reply.error('ERR That is no name in a history')
   if (node.backups === null) return reply.error('ERR This server keeps no history')
+  if (verb === 'put' && node.backups.disk.lackBytes > 0) return reply.error('ERR The disk has no room for it')
   if (!ctx.mayWait()) return reply.error('ERR A history cannot be read in a transaction')
   const wait = ctx.waitForOutcome()
   node.backups.ownStore(verb, name, verb === 'put' ? new Uint8Array(args.view(4)) : null, result =>

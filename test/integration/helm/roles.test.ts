@@ -78,7 +78,7 @@ test('the manager may delete only the claims of shards, and only while the relea
   const claimsOf = (values: Values) =>
     rightsOf(render(values)).filter(({ verb, resource }) => verb === 'delete' && /claims/.test(resource))
   expect(claimsOf({})[0].names.filter(name => !name.startsWith('data-holdfast-shard-'))).toEqual([])
-  expect(claimsOf({ 'cluster.enabled': true })).toEqual([])
+  expect(claimsOf({ 'cluster.enabled': true, 'cluster.growth.enabled': true })).toEqual([])
 })
 
 test.each<[Values, string[]]>([

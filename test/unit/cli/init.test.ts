@@ -78,6 +78,7 @@ test('a cluster for a move keeps the logins and the URL, and lacks no setting', 
   expect(read('new/grow.sh')).toContain(
     'adopt a:26379,b:26379,c:26379 a:7001,b:7001,c:7001 --pipeline-order release',
   )
+  expect(exec('sh', 'new/grow.sh', '--help')).toMatchObject({ status: 1, stdout: '' })
   for (const script of names('new/{grow,*/move}.sh')) expect(exec('sh', '-n', script).status).toBe(0)
 })
 

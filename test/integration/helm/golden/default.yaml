@@ -819,195 +819,451 @@
         - data-holdfast-shard-0-0
         - data-holdfast-shard-0-1
         - data-holdfast-shard-0-2
+        - data-holdfast-shard-0-3
+        - data-holdfast-shard-0-4
+        - data-holdfast-shard-0-5
+        - data-holdfast-shard-0-6
         - data-holdfast-shard-1-0
         - data-holdfast-shard-1-1
         - data-holdfast-shard-1-2
+        - data-holdfast-shard-1-3
+        - data-holdfast-shard-1-4
+        - data-holdfast-shard-1-5
+        - data-holdfast-shard-1-6
         - data-holdfast-shard-2-0
         - data-holdfast-shard-2-1
         - data-holdfast-shard-2-2
+        - data-holdfast-shard-2-3
+        - data-holdfast-shard-2-4
+        - data-holdfast-shard-2-5
+        - data-holdfast-shard-2-6
         - data-holdfast-shard-3-0
         - data-holdfast-shard-3-1
         - data-holdfast-shard-3-2
+        - data-holdfast-shard-3-3
+        - data-holdfast-shard-3-4
+        - data-holdfast-shard-3-5
+        - data-holdfast-shard-3-6
         - data-holdfast-shard-4-0
         - data-holdfast-shard-4-1
         - data-holdfast-shard-4-2
+        - data-holdfast-shard-4-3
+        - data-holdfast-shard-4-4
+        - data-holdfast-shard-4-5
+        - data-holdfast-shard-4-6
         - data-holdfast-shard-5-0
         - data-holdfast-shard-5-1
         - data-holdfast-shard-5-2
+        - data-holdfast-shard-5-3
+        - data-holdfast-shard-5-4
+        - data-holdfast-shard-5-5
+        - data-holdfast-shard-5-6
         - data-holdfast-shard-6-0
         - data-holdfast-shard-6-1
         - data-holdfast-shard-6-2
+        - data-holdfast-shard-6-3
+        - data-holdfast-shard-6-4
+        - data-holdfast-shard-6-5
+        - data-holdfast-shard-6-6
         - data-holdfast-shard-7-0
         - data-holdfast-shard-7-1
         - data-holdfast-shard-7-2
+        - data-holdfast-shard-7-3
+        - data-holdfast-shard-7-4
+        - data-holdfast-shard-7-5
+        - data-holdfast-shard-7-6
         - data-holdfast-shard-8-0
         - data-holdfast-shard-8-1
         - data-holdfast-shard-8-2
+        - data-holdfast-shard-8-3
+        - data-holdfast-shard-8-4
+        - data-holdfast-shard-8-5
+        - data-holdfast-shard-8-6
         - data-holdfast-shard-9-0
         - data-holdfast-shard-9-1
         - data-holdfast-shard-9-2
+        - data-holdfast-shard-9-3
+        - data-holdfast-shard-9-4
+        - data-holdfast-shard-9-5
+        - data-holdfast-shard-9-6
         - data-holdfast-shard-10-0
         - data-holdfast-shard-10-1
         - data-holdfast-shard-10-2
+        - data-holdfast-shard-10-3
+        - data-holdfast-shard-10-4
+        - data-holdfast-shard-10-5
+        - data-holdfast-shard-10-6
         - data-holdfast-shard-11-0
         - data-holdfast-shard-11-1
         - data-holdfast-shard-11-2
+        - data-holdfast-shard-11-3
+        - data-holdfast-shard-11-4
+        - data-holdfast-shard-11-5
+        - data-holdfast-shard-11-6
         - data-holdfast-shard-12-0
         - data-holdfast-shard-12-1
         - data-holdfast-shard-12-2
+        - data-holdfast-shard-12-3
+        - data-holdfast-shard-12-4
+        - data-holdfast-shard-12-5
+        - data-holdfast-shard-12-6
         - data-holdfast-shard-13-0
         - data-holdfast-shard-13-1
         - data-holdfast-shard-13-2
+        - data-holdfast-shard-13-3
+        - data-holdfast-shard-13-4
+        - data-holdfast-shard-13-5
+        - data-holdfast-shard-13-6
         - data-holdfast-shard-14-0
         - data-holdfast-shard-14-1
         - data-holdfast-shard-14-2
+        - data-holdfast-shard-14-3
+        - data-holdfast-shard-14-4
+        - data-holdfast-shard-14-5
+        - data-holdfast-shard-14-6
         - data-holdfast-shard-15-0
         - data-holdfast-shard-15-1
         - data-holdfast-shard-15-2
+        - data-holdfast-shard-15-3
+        - data-holdfast-shard-15-4
+        - data-holdfast-shard-15-5
+        - data-holdfast-shard-15-6
         - data-holdfast-shard-16-0
         - data-holdfast-shard-16-1
         - data-holdfast-shard-16-2
+        - data-holdfast-shard-16-3
+        - data-holdfast-shard-16-4
+        - data-holdfast-shard-16-5
+        - data-holdfast-shard-16-6
         - data-holdfast-shard-17-0
         - data-holdfast-shard-17-1
         - data-holdfast-shard-17-2
+        - data-holdfast-shard-17-3
+        - data-holdfast-shard-17-4
+        - data-holdfast-shard-17-5
+        - data-holdfast-shard-17-6
         - data-holdfast-shard-18-0
         - data-holdfast-shard-18-1
         - data-holdfast-shard-18-2
+        - data-holdfast-shard-18-3
+        - data-holdfast-shard-18-4
+        - data-holdfast-shard-18-5
+        - data-holdfast-shard-18-6
         - data-holdfast-shard-19-0
         - data-holdfast-shard-19-1
         - data-holdfast-shard-19-2
+        - data-holdfast-shard-19-3
+        - data-holdfast-shard-19-4
+        - data-holdfast-shard-19-5
+        - data-holdfast-shard-19-6
         - data-holdfast-shard-20-0
         - data-holdfast-shard-20-1
         - data-holdfast-shard-20-2
+        - data-holdfast-shard-20-3
+        - data-holdfast-shard-20-4
+        - data-holdfast-shard-20-5
+        - data-holdfast-shard-20-6
         - data-holdfast-shard-21-0
         - data-holdfast-shard-21-1
         - data-holdfast-shard-21-2
+        - data-holdfast-shard-21-3
+        - data-holdfast-shard-21-4
+        - data-holdfast-shard-21-5
+        - data-holdfast-shard-21-6
         - data-holdfast-shard-22-0
         - data-holdfast-shard-22-1
         - data-holdfast-shard-22-2
+        - data-holdfast-shard-22-3
+        - data-holdfast-shard-22-4
+        - data-holdfast-shard-22-5
+        - data-holdfast-shard-22-6
         - data-holdfast-shard-23-0
         - data-holdfast-shard-23-1
         - data-holdfast-shard-23-2
+        - data-holdfast-shard-23-3
+        - data-holdfast-shard-23-4
+        - data-holdfast-shard-23-5
+        - data-holdfast-shard-23-6
         - data-holdfast-shard-24-0
         - data-holdfast-shard-24-1
         - data-holdfast-shard-24-2
+        - data-holdfast-shard-24-3
+        - data-holdfast-shard-24-4
+        - data-holdfast-shard-24-5
+        - data-holdfast-shard-24-6
         - data-holdfast-shard-25-0
         - data-holdfast-shard-25-1
         - data-holdfast-shard-25-2
+        - data-holdfast-shard-25-3
+        - data-holdfast-shard-25-4
+        - data-holdfast-shard-25-5
+        - data-holdfast-shard-25-6
         - data-holdfast-shard-26-0
         - data-holdfast-shard-26-1
         - data-holdfast-shard-26-2
+        - data-holdfast-shard-26-3
+        - data-holdfast-shard-26-4
+        - data-holdfast-shard-26-5
+        - data-holdfast-shard-26-6
         - data-holdfast-shard-27-0
         - data-holdfast-shard-27-1
         - data-holdfast-shard-27-2
+        - data-holdfast-shard-27-3
+        - data-holdfast-shard-27-4
+        - data-holdfast-shard-27-5
+        - data-holdfast-shard-27-6
         - data-holdfast-shard-28-0
         - data-holdfast-shard-28-1
         - data-holdfast-shard-28-2
+        - data-holdfast-shard-28-3
+        - data-holdfast-shard-28-4
+        - data-holdfast-shard-28-5
+        - data-holdfast-shard-28-6
         - data-holdfast-shard-29-0
         - data-holdfast-shard-29-1
         - data-holdfast-shard-29-2
+        - data-holdfast-shard-29-3
+        - data-holdfast-shard-29-4
+        - data-holdfast-shard-29-5
+        - data-holdfast-shard-29-6
         - data-holdfast-shard-30-0
         - data-holdfast-shard-30-1
         - data-holdfast-shard-30-2
+        - data-holdfast-shard-30-3
+        - data-holdfast-shard-30-4
+        - data-holdfast-shard-30-5
+        - data-holdfast-shard-30-6
         - data-holdfast-shard-31-0
         - data-holdfast-shard-31-1
         - data-holdfast-shard-31-2
+        - data-holdfast-shard-31-3
+        - data-holdfast-shard-31-4
+        - data-holdfast-shard-31-5
+        - data-holdfast-shard-31-6
         - data-holdfast-shard-32-0
         - data-holdfast-shard-32-1
         - data-holdfast-shard-32-2
+        - data-holdfast-shard-32-3
+        - data-holdfast-shard-32-4
+        - data-holdfast-shard-32-5
+        - data-holdfast-shard-32-6
         - data-holdfast-shard-33-0
         - data-holdfast-shard-33-1
         - data-holdfast-shard-33-2
+        - data-holdfast-shard-33-3
+        - data-holdfast-shard-33-4
+        - data-holdfast-shard-33-5
+        - data-holdfast-shard-33-6
         - data-holdfast-shard-34-0
         - data-holdfast-shard-34-1
         - data-holdfast-shard-34-2
+        - data-holdfast-shard-34-3
+        - data-holdfast-shard-34-4
+        - data-holdfast-shard-34-5
+        - data-holdfast-shard-34-6
         - data-holdfast-shard-35-0
         - data-holdfast-shard-35-1
         - data-holdfast-shard-35-2
+        - data-holdfast-shard-35-3
+        - data-holdfast-shard-35-4
+        - data-holdfast-shard-35-5
+        - data-holdfast-shard-35-6
         - data-holdfast-shard-36-0
         - data-holdfast-shard-36-1
         - data-holdfast-shard-36-2
+        - data-holdfast-shard-36-3
+        - data-holdfast-shard-36-4
+        - data-holdfast-shard-36-5
+        - data-holdfast-shard-36-6
         - data-holdfast-shard-37-0
         - data-holdfast-shard-37-1
         - data-holdfast-shard-37-2
+        - data-holdfast-shard-37-3
+        - data-holdfast-shard-37-4
+        - data-holdfast-shard-37-5
+        - data-holdfast-shard-37-6
         - data-holdfast-shard-38-0
         - data-holdfast-shard-38-1
         - data-holdfast-shard-38-2
+        - data-holdfast-shard-38-3
+        - data-holdfast-shard-38-4
+        - data-holdfast-shard-38-5
+        - data-holdfast-shard-38-6
         - data-holdfast-shard-39-0
         - data-holdfast-shard-39-1
         - data-holdfast-shard-39-2
+        - data-holdfast-shard-39-3
+        - data-holdfast-shard-39-4
+        - data-holdfast-shard-39-5
+        - data-holdfast-shard-39-6
         - data-holdfast-shard-40-0
         - data-holdfast-shard-40-1
         - data-holdfast-shard-40-2
+        - data-holdfast-shard-40-3
+        - data-holdfast-shard-40-4
+        - data-holdfast-shard-40-5
+        - data-holdfast-shard-40-6
         - data-holdfast-shard-41-0
         - data-holdfast-shard-41-1
         - data-holdfast-shard-41-2
+        - data-holdfast-shard-41-3
+        - data-holdfast-shard-41-4
+        - data-holdfast-shard-41-5
+        - data-holdfast-shard-41-6
         - data-holdfast-shard-42-0
         - data-holdfast-shard-42-1
         - data-holdfast-shard-42-2
+        - data-holdfast-shard-42-3
+        - data-holdfast-shard-42-4
+        - data-holdfast-shard-42-5
+        - data-holdfast-shard-42-6
         - data-holdfast-shard-43-0
         - data-holdfast-shard-43-1
         - data-holdfast-shard-43-2
+        - data-holdfast-shard-43-3
+        - data-holdfast-shard-43-4
+        - data-holdfast-shard-43-5
+        - data-holdfast-shard-43-6
         - data-holdfast-shard-44-0
         - data-holdfast-shard-44-1
         - data-holdfast-shard-44-2
+        - data-holdfast-shard-44-3
+        - data-holdfast-shard-44-4
+        - data-holdfast-shard-44-5
+        - data-holdfast-shard-44-6
         - data-holdfast-shard-45-0
         - data-holdfast-shard-45-1
         - data-holdfast-shard-45-2
+        - data-holdfast-shard-45-3
+        - data-holdfast-shard-45-4
+        - data-holdfast-shard-45-5
+        - data-holdfast-shard-45-6
         - data-holdfast-shard-46-0
         - data-holdfast-shard-46-1
         - data-holdfast-shard-46-2
+        - data-holdfast-shard-46-3
+        - data-holdfast-shard-46-4
+        - data-holdfast-shard-46-5
+        - data-holdfast-shard-46-6
         - data-holdfast-shard-47-0
         - data-holdfast-shard-47-1
         - data-holdfast-shard-47-2
+        - data-holdfast-shard-47-3
+        - data-holdfast-shard-47-4
+        - data-holdfast-shard-47-5
+        - data-holdfast-shard-47-6
         - data-holdfast-shard-48-0
         - data-holdfast-shard-48-1
         - data-holdfast-shard-48-2
+        - data-holdfast-shard-48-3
+        - data-holdfast-shard-48-4
+        - data-holdfast-shard-48-5
+        - data-holdfast-shard-48-6
         - data-holdfast-shard-49-0
         - data-holdfast-shard-49-1
         - data-holdfast-shard-49-2
+        - data-holdfast-shard-49-3
+        - data-holdfast-shard-49-4
+        - data-holdfast-shard-49-5
+        - data-holdfast-shard-49-6
         - data-holdfast-shard-50-0
         - data-holdfast-shard-50-1
         - data-holdfast-shard-50-2
+        - data-holdfast-shard-50-3
+        - data-holdfast-shard-50-4
+        - data-holdfast-shard-50-5
+        - data-holdfast-shard-50-6
         - data-holdfast-shard-51-0
         - data-holdfast-shard-51-1
         - data-holdfast-shard-51-2
+        - data-holdfast-shard-51-3
+        - data-holdfast-shard-51-4
+        - data-holdfast-shard-51-5
+        - data-holdfast-shard-51-6
         - data-holdfast-shard-52-0
         - data-holdfast-shard-52-1
         - data-holdfast-shard-52-2
+        - data-holdfast-shard-52-3
+        - data-holdfast-shard-52-4
+        - data-holdfast-shard-52-5
+        - data-holdfast-shard-52-6
         - data-holdfast-shard-53-0
         - data-holdfast-shard-53-1
         - data-holdfast-shard-53-2
+        - data-holdfast-shard-53-3
+        - data-holdfast-shard-53-4
+        - data-holdfast-shard-53-5
+        - data-holdfast-shard-53-6
         - data-holdfast-shard-54-0
         - data-holdfast-shard-54-1
         - data-holdfast-shard-54-2
+        - data-holdfast-shard-54-3
+        - data-holdfast-shard-54-4
+        - data-holdfast-shard-54-5
+        - data-holdfast-shard-54-6
         - data-holdfast-shard-55-0
         - data-holdfast-shard-55-1
         - data-holdfast-shard-55-2
+        - data-holdfast-shard-55-3
+        - data-holdfast-shard-55-4
+        - data-holdfast-shard-55-5
+        - data-holdfast-shard-55-6
         - data-holdfast-shard-56-0
         - data-holdfast-shard-56-1
         - data-holdfast-shard-56-2
+        - data-holdfast-shard-56-3
+        - data-holdfast-shard-56-4
+        - data-holdfast-shard-56-5
+        - data-holdfast-shard-56-6
         - data-holdfast-shard-57-0
         - data-holdfast-shard-57-1
         - data-holdfast-shard-57-2
+        - data-holdfast-shard-57-3
+        - data-holdfast-shard-57-4
+        - data-holdfast-shard-57-5
+        - data-holdfast-shard-57-6
         - data-holdfast-shard-58-0
         - data-holdfast-shard-58-1
         - data-holdfast-shard-58-2
+        - data-holdfast-shard-58-3
+        - data-holdfast-shard-58-4
+        - data-holdfast-shard-58-5
+        - data-holdfast-shard-58-6
         - data-holdfast-shard-59-0
         - data-holdfast-shard-59-1
         - data-holdfast-shard-59-2
+        - data-holdfast-shard-59-3
+        - data-holdfast-shard-59-4
+        - data-holdfast-shard-59-5
+        - data-holdfast-shard-59-6
         - data-holdfast-shard-60-0
         - data-holdfast-shard-60-1
         - data-holdfast-shard-60-2
+        - data-holdfast-shard-60-3
+        - data-holdfast-shard-60-4
+        - data-holdfast-shard-60-5
+        - data-holdfast-shard-60-6
         - data-holdfast-shard-61-0
         - data-holdfast-shard-61-1
         - data-holdfast-shard-61-2
+        - data-holdfast-shard-61-3
+        - data-holdfast-shard-61-4
+        - data-holdfast-shard-61-5
+        - data-holdfast-shard-61-6
         - data-holdfast-shard-62-0
         - data-holdfast-shard-62-1
         - data-holdfast-shard-62-2
+        - data-holdfast-shard-62-3
+        - data-holdfast-shard-62-4
+        - data-holdfast-shard-62-5
+        - data-holdfast-shard-62-6
         - data-holdfast-shard-63-0
         - data-holdfast-shard-63-1
         - data-holdfast-shard-63-2
+        - data-holdfast-shard-63-3
+        - data-holdfast-shard-63-4
+        - data-holdfast-shard-63-5
+        - data-holdfast-shard-63-6
 - apiVersion: rbac.authorization.k8s.io/v1
   kind: Role
   metadata:
