@@ -130,7 +130,7 @@ set -eu
 for word; do
   case $word in
     --for | --for=* | --force | --drop | [0-9]*) ;;
-    *) echo 'This takes --for <time> and --force. Until the switch, --drop gives the move up.' >&2 && exit 1 ;;
+    *) echo 'This takes --for <time> and --force. Until the switch, --drop gives up.' >&2 && exit 1 ;;
   esac
 done
 cd -- "$(dirname -- "$0")"

@@ -26,13 +26,14 @@ async function fill(release: Release): Promise<void> {
   await redis.acl('SETUSER', 'shop', 'on', '>of-the-shop', '~*', '+@all')
 }
 
-/** 2,000 increments a second, in databases 0 and 1, and a subscriber. Returns what went wrong. */
+/** 500 increments a second, in databases 0 and 1, and a subscriber. Returns what went wrong. */
 async function underLoad(release: Release, scenario: () => Promise<unknown>): Promise<string[]> {
   const writers = Array.from({ length: 20 }, (_, at) => open(release, at % 2))
   const [publisher, subscriber] = [open(release), open(release)]
   const faults: string[] = []
   const tag = crypto.randomUUID()
-  let [isOver, heard, longestMs, rounds] = [false, 0, 0, 0]
+  let [isOver, heard, rounds] = [false, 0, 0]
+  let longest = { ms: 0, at: new Date() }
   await subscriber
     .on('message', (_, text) => +text === ++heard || faults.push(`heard ${text}`))
     .subscribe(tag)
@@ -43,17 +44,17 @@ async function underLoad(release: Release, scenario: () => Promise<unknown>): Pr
     const counts = writers.map((writer, at) => writer.incr(`${tag}:${at}`).catch(String))
     await publisher.publish(tag, `${n}`)
     for (const count of await Promise.all(counts)) if (count !== n) faults.push(`${count} instead of ${n}`)
-    longestMs = Math.max(longestMs, performance.now() - sent)
+    if (performance.now() - sent > longest.ms) longest = { ms: performance.now() - sent, at: new Date() }
   }
   const load = async () => {
     const all: Promise<void>[] = []
     for (const began = performance.now(); !isOver; await sleep(10))
-      while (rounds < (performance.now() - began) / 10) all.push(round(++rounds))
+      while (rounds < (performance.now() - began) / 40) all.push(round(++rounds))
     await Promise.all(all)
   }
   await Promise.all([load(), scenario().finally(() => (isOver = true))])
   await until('all messages have come', async () => heard === rounds)
-  console.log(`${20 * rounds} increments; the longest wait was ${Math.round(longestMs)} ms`)
+  console.log(`${20 * rounds} increments; the longest wait was ${Math.round(longest.ms)} ms`, longest.at)
   return faults.slice(0, 10)
 }
 

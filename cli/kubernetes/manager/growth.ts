@@ -4,6 +4,7 @@
  * job is never changed while it runs.
  */
 import { hash } from 'node:crypto'
+import { trim } from '../../../shared/bytes/ascii.ts'
 import type { Growth as GrowthRecord } from '../../../shared/resp/proxy-growth.ts'
 import { asMistake } from '../../core/errors/mistake.ts'
 import { type Operation, type OperationOptions, operate } from '../../core/operation/operation.ts'
@@ -135,7 +136,7 @@ export class Growth {
     }
     const tell = (text: string): void => {
       warn(text)
-      if (!TELLING.test(text)) run.line = `${line} ${text.trim()}`
+      if (!TELLING.test(text)) run.line = `${line} ${trim(text)}`
     }
     const options: OperationOptions = { title: 'cluster adopt', tell, warn, gaveUp: lack => lack }
     this.run = run

@@ -49,9 +49,11 @@ export class Grown {
     }
     if (!this.isFinal && !keyspace.state.isReplica) return
     for (const client of clients.byId.values()) {
+      // A tool that waits in REPLCONF reads the history on this disk.
+      const isWaiting = client.has(blocked) && client.lastCommand?.name !== 'replconf'
       if (client.link !== null) client.link.sendOn()
       else if (
-        client.has(blocked | subscribed | tracking) &&
+        (isWaiting || client.has(subscribed | tracking)) &&
         !isPeer(client) &&
         !client.has(master | replica)
       )

@@ -193,3 +193,19 @@ describe('a growth', { tags: 'long' }, () => {
     expect(it.shards.ask(it.shards.owner('a')!, 'GET a')).toBe(bulk('precious'))
   })
 })
+
+test("the history on the old servers' disks goes along", { tags: 'long' }, async () => {
+  const it = new Scene(1, ['backup-to local'])
+  const { world } = it
+  it.connect(['SET early then'])
+  world.run(2000)
+  const moment = new Date(it.primary.wallUs() / 1000).toISOString()
+  world.run(1000)
+  it.connect(['DEL early'])
+  expect(await grow(it)).not.toContain('stays on the disks')
+  for (const host of it.old.hosts) host.kill()
+  const restore = () =>
+    it.tool().run(['restore', '--at', moment, '--match', 'early', '-u', it.shards.servers[0].host])
+  expect(await restore()).toMatchObject({ code: 0 })
+  expect(it.ask('GET early')).toBe(bulk('then'))
+})

@@ -18,7 +18,7 @@ export class Scene {
   readonly shards: QuorumShards
   readonly proxies: ProxyMachine[]
 
-  constructor(seed = 1) {
+  constructor(seed = 1, more: string[] = []) {
     const setup = {
       servers: 3,
       sentinels: 3,
@@ -33,12 +33,12 @@ export class Scene {
       timeoutMs: 2000,
       priorities: [100, 100, 100],
     } as const
-    const old = (this.old = new Deployment(seed, { ...setup, directives: DIRECTIVES }, quorum))
+    const old = (this.old = new Deployment(seed, { ...setup, directives: [...DIRECTIVES, ...more] }, quorum))
     const { world } = old
     this.proxies = ['10.0.3.1', '10.0.3.2'].map(host => new ProxyMachine(world, host, old.sentinels))
     for (const server of old.servers) server.commands = allCommands
     for (const host of [...old.hosts, ...this.proxies]) host.boot()
-    const directives = [...DIRECTIVES, ...CLUSTER, 'cluster-require-full-coverage no']
+    const directives = [...DIRECTIVES, ...more, ...CLUSTER, 'cluster-require-full-coverage no']
     this.shards = new QuorumShards(seed, {
       shards: 3,
       servers: 9,
