@@ -22,10 +22,10 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           check-latest: true
@@ -50,10 +50,10 @@ jobs:
       MODE: ${{ matrix.mode }}
       COUNT: ${{ startsWith(matrix.mode, 'job') && 500 || matrix.mode == 'shard-proxy' && 2000 || 5000 }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           check-latest: true
@@ -69,10 +69,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           check-latest: true
@@ -86,7 +86,7 @@ jobs:
       - if: failure()
         run: sudo chown -R "$USER" "$RUNNER_TEMP/jobs"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: real-jobs
           path: ${{ runner.temp }}/jobs/*/seed-*/*.log
@@ -101,10 +101,10 @@ jobs:
     env:
       CPU_PERCENT: ${{ matrix.cpu-percent }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           check-latest: true
@@ -119,7 +119,7 @@ jobs:
       - if: always()
         run: sudo chown -R "$USER" "$RUNNER_TEMP/soak"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: soak-${{ matrix.cpu-percent }}
           path: |

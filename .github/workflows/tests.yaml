@@ -35,14 +35,14 @@ jobs:
       # They make namespaces, and wait for orphaned processes to be reaped.
       options: --privileged --init --shm-size=1g
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The long suite builds the last release.
           fetch-depth: 0
           persist-credentials: false
       - name: Let git trust the checkout
         run: chown -R root:root .
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
