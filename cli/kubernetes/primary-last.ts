@@ -29,7 +29,10 @@ const MOVED_WITHIN_MS = 10_000
 export async function makePrimaryLast(env: NodeJS.ProcessEnv): Promise<string> {
   const state = await Promise.try(stateAt, env.HOLDFAST_STATE_FILE ?? '').catch(() => null)
   if (state !== null && (hasShards(state) || state.growth?.isSwitched))
-    throw new Error('the release has moved to shards, and cannot go back to a revision with sentinels')
+    throw new Error(
+      'the release has moved to shards, and cannot go back to sentinels. Helm takes no upgrade until you ' +
+        'have run "helm rollback" with a revision that has cluster.enabled',
+    )
   try {
     if (keepsServers(env)) return 'The servers are not replaced, so the primary stays where it is'
     if (state !== null) putInForce(env, state)

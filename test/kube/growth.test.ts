@@ -152,8 +152,11 @@ describe('by helm', () => {
 
   test('new proxies find the shards, and a rollback is refused', async () => {
     expect((await countDuring(release, 'restart', () => replaceProxies(release))).wrong).toEqual([])
+    const { revision } = JSON.parse(await release.helm('history', '-o', 'json')).at(-1)
     await expect(release.helm('rollback', '1')).rejects.toThrow('primary-last')
     await release.kubectl('delete pod holdfast-primary-last')
+    await release.helm('rollback', `${revision}`)
+    await release.settled()
     await expect(set({ 'cluster.enabled': false })).rejects.toThrow('Set it to true again')
   })
 
