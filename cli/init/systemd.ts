@@ -112,6 +112,14 @@ export function installedConfigs(installer = ''): string[] {
 export function installerOf({ program, services, tls }: Plan, host: string): string {
   const own = services.filter(each => each.host === host)
   const proxy = own.find(({ kind }) => kind === 'proxy')
+  // A replica has to hold what its primary holds, so the host with the most servers decides for all.
+  const servers = services.filter(({ kind }) => kind === 'server')
+  const most = Math.max(
+    1,
+    ...Map.groupBy(servers, each => each.host)
+      .values()
+      .map(({ length }) => length),
+  )
   return `#!/bin/sh
 # Installs the files of ${host}, and starts its units. Run it there as root; it may be run again.
 # --update restarts the processes whose settings have changed; --replace is for a host that has never joined.
@@ -149,7 +157,7 @@ id ${USER} >/dev/null 2>&1 ||
   useradd --system --user-group --home-dir /nonexistent --no-create-home --shell /bin/false ${USER}
 ${tls ? INSTALL_TLS : ''}own -d -m 0750 $etc
 # A server without a limit gets its share of this host's memory.
-maxmemory=$(${maxmemoryCommand(own.filter(({ kind }) => kind === 'server').length || 1)})
+maxmemory=$(${maxmemoryCommand(most)})
 set -- $units
 for file in ${own.map(({ configFile }) => configFile).join(' ')}; do
   unit=$1

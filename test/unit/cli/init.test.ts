@@ -100,6 +100,11 @@ test('install.sh and up derive the same maxmemory from a machine', () => {
   expect([maxmemoryFor(8192, 1), maxmemoryFor(8192, 3), maxmemoryFor(512, 3)]).toEqual([5120, 1536, 64])
 })
 
+test('nodes that are spread unevenly get one maxmemory, that of the fullest host', () => {
+  run({ hosts: ['a,b,c,d'], shards: 3 })
+  for (const host of 'abcd') expect(read(`${host}/install.sh`)).toContain(maxmemoryCommand(3))
+})
+
 test("the sentinels take the servers' own login", () => {
   run()
   expect(read('a/sentinel.conf')).toContain(`user holdfast-node on >${read('secrets/node-secret').trim()} `)
