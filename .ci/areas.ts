@@ -86,7 +86,7 @@ export const AREAS: readonly (readonly [files: string, ...tests: string[]])[] = 
   ['cli/kubernetes/cluster/', 'simulation/cluster/manager'],
   ['{bundle/,shared/io/check-node,cli/library/,install.sh,package}', 'unit/bundle/', 'integration/package/'],
   ['{grafana,helm/holdfast/files}/', '**/grafana'],
-  ['{examples/,docs/without-proxy.md}', 'integration/clients/examples'],
+  ['{examples/,docs/migration.md}', 'integration/clients/examples'],
   ['{README,docs/{getting-started,applications,runbook}}.md', 'integration/package/install'],
   ['{.ci/,vitest.config.ts}', 'unit/support/'],
 ]

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { EXCUSES, STEPS } from './checkers/excuses.ts'
 
 test.each([
-  [['guarantees.md', 'asynchronous.md'], EXCUSES],
+  [['guarantees.md', 'migration.md'], EXCUSES],
   [['runbook.md'], STEPS],
 ])('%j: the sentences that the judge relies on are there', (pages, sentences) => {
   const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8')

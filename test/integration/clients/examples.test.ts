@@ -1,6 +1,6 @@
 /*
  * The examples for application developers, run with one appliance: the connection examples from
- * docs/without-proxy.md, and the patterns of examples/.
+ * docs/migration.md, and the patterns of examples/.
  */
 import { execFile } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -34,7 +34,7 @@ import { node } from '../../support/programs.ts'
 import { stopAll } from '../../support/server-process.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const page = readFileSync(join(root, 'docs/without-proxy.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/migration.md'), 'utf8')
 
 let appliance: Appliance
 let redis: Redis

@@ -1,4 +1,4 @@
-/* The recipe for HAProxy in docs/without-proxy.md, with writers that only reconnect when they are closed. */
+/* The recipe for HAProxy in docs/migration.md, with writers that only reconnect when they are closed. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -16,7 +16,7 @@ import { RawClient } from '../../support/raw-client.ts'
 import { plain } from '../../support/reply.ts'
 import { stopAll } from '../../support/server-process.ts'
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/without-proxy.md'), 'utf8')
+const page = readFileSync(join(import.meta.dirname, '../../../docs/migration.md'), 'utf8')
 const port = await freePorts(7)
 const recipe = /```haproxy\n(.*?)```/s
   .exec(page)![1]!

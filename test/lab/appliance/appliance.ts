@@ -10,7 +10,7 @@ import { fields } from './connection.ts'
 import { Daemon } from './daemon.ts'
 
 const masterName = 'mymaster'
-/** The ports of `holdfast up`, which the examples in docs/without-proxy.md use. */
+/** The ports of `holdfast up`, which the examples in docs/migration.md use. */
 const serverPort = 6379
 const firstSentinelPort = 26379
 

@@ -1,6 +1,6 @@
 /*
  * An application as a process on a host of the lab. Its program is the connection example of its library in
- * docs/without-proxy.md, with the lab's addresses, followed by a loop of writes (writer.ts, writer.py).
+ * docs/migration.md, with the lab's addresses, followed by a loop of writes (writer.ts, writer.py).
  * Its standard output is its journal, and its errors go to a log.
  */
 import type { ChildProcess } from 'node:child_process'
@@ -22,11 +22,11 @@ const buffer = Buffer.alloc(64 * 1024)
 
 /** The example of a library, up to its first request. */
 function documentedSetup(library: Library, sentinels: readonly Daemon[]): string {
-  const page = readFileSync(join(root, 'docs/without-proxy.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/migration.md'), 'utf8')
   const setup = new RegExp(`### ${library} .*?\`\`\`\\w+\n(.*?)\n(await )?redis\\.set\\(`, 's').exec(
     page,
   )?.[1]
-  if (setup === undefined) throw new Error(`docs/without-proxy.md has no example for ${library}`)
+  if (setup === undefined) throw new Error(`docs/migration.md has no example for ${library}`)
   return sentinels.reduce((text, { host }) => text.replace('127.0.0.1', host.address), setup)
 }
 

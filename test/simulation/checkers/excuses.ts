@@ -3,7 +3,7 @@
  * that allows it. `excuses.test.ts` looks the sentences up, and `make sim` prints how often each was used.
  */
 
-/** From docs/guarantees.md and docs/asynchronous.md. */
+/** From docs/guarantees.md and docs/migration.md. */
 export const EXCUSES = {
   'successor lacks it': 'Writes that a primary had and that its successor lacks.',
   'restart lacks it': 'Writes that a primary had and that it lacks after a restart, also with an empty disk.',
