@@ -19,7 +19,7 @@ const UNITS: readonly [names: RegExp, ...units: Unit[]][] = [
   [/^ts-(retention-policy|ignore-max-time-diff)$/, 'milliseconds'],
   [/-(slower-than|us)$/, 'microseconds'],
   [/^lfu-decay-time$/, 'minutes'],
-  [/-(larger-than|bytes|listpack-value)$/, 'bytes'],
+  [/-(bytes|listpack-value)$/, 'bytes'],
   [/^save$/, 'seconds', null],
   [/^client-output-buffer-limit$/, null, 'bytes', 'bytes', 'seconds'],
 ]
