@@ -5,7 +5,7 @@
 import { fromUtf8 } from '../../shared/config/split-args.ts'
 import { Mistake } from '../core/errors/mistake.ts'
 import { addressText } from '../core/io/address.ts'
-import { programWords, realPath, shellWord } from '../core/output/hints.ts'
+import { programWords, shellWord } from '../core/output/hints.ts'
 import { CA_FILE } from './certificates.ts'
 import { type LastRun, lastRunIn } from './last-run.ts'
 import { deliveryOf, strictness, targetOf } from './next-steps.ts'
@@ -29,8 +29,6 @@ export const GROWER = 'grow.sh'
 /** The script makes this file when the move has switched. */
 export const GROWN = '.grown'
 const HOST_SCRIPT = 'move.sh'
-/** The servers keep theirs until the switch. */
-const FIRST_PORT = 7001
 /** The directives of a proxy that say what is behind it. */
 const OF_BACKEND = 'sentinels|primary-name|sentinel-user|sentinel-pass|deployment-id|logins-from|shards'
 const OF_SHARDS = 'cross-shard-writes|pipeline-order'
@@ -51,18 +49,26 @@ export function readFormer(given: InitFlags): Former | undefined {
   const output = new Output(growFrom || '.', false)
   const last = lastRunIn(output)
   const former = { ...last, output, text: last.text ?? '', flags: {} }
-  if (!last.files?.some(file => file.endsWith('/sentinel.conf')))
-    throw new Mistake('--grow-from must name the directory that init wrote for the servers and sentinels.')
-  if (realPath(growFrom) === realPath(given.output))
+  if (!last.hasSentinels)
+    throw new Mistake(
+      `${growFrom} has no files of sentinels; --grow-from takes the --output of the first run.`,
+    )
+  if (lastRunIn(new Output(given.output, false)).hasSentinels)
     throw new Mistake('The cluster needs a directory of its own; name one with --output.')
+  if (given.cache && !last.isCache) throw new Mistake(`${growFrom} is no cache, so leave out --cache.`)
+  if (given.quorumWrites === 'no')
+    throw new Mistake('The move needs quorum writes; switch them on, and leave out --quorum-writes.')
   const proxyPort = portIn(former, PROXY_FILE)
   if (proxyPort === 0)
     throw new Mistake(`${growFrom} has no proxies, and only a proxy can take clients along.`)
   const tls = /^tls-port [1-9]/m.test(former.text)
   if ((given.proxyPort ?? proxyPort) !== proxyPort || (given.tls && !tls))
     throw new Mistake('The URL stays as it is in a move, so leave out --proxy-port and --tls.')
-  const port = given.port && given.port !== portIn(former, 'redis.conf') ? given.port : FIRST_PORT
-  return { ...former, flags: { proxyPort, tls, port, cache: last.isCache === true } }
+  // The servers keep their ports until the switch.
+  const taken = portIn(former, 'redis.conf')
+  const port = given.port && given.port !== taken ? given.port : Math.abs(taken - 7001) < 500 ? 8001 : 7001
+  const ofSentinels = { name: undefined, sentinelPort: undefined }
+  return { ...former, flags: { ...ofSentinels, proxyPort, tls, port, cache: last.isCache === true } }
 }
 
 function portIn({ hosts, output }: Former, file: string): number {
@@ -130,7 +136,7 @@ set -eu
 for word; do
   case $word in
     --for | --for=* | --force | --drop | [0-9]*) ;;
-    *) echo 'This takes --for <time> and --force. Until the switch, --drop gives up.' >&2 && exit 1 ;;
+    *) echo 'This takes --for <time> and --force. Until the switch, --drop deletes the shards.' >&2 && exit 1 ;;
   esac
 done
 cd -- "$(dirname -- "$0")"

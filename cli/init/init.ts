@@ -33,18 +33,21 @@ export function init(given: InitFlags): string[] {
         'lose. Name another directory with --output.',
     )
   }
-  const isAnew = changesKind(last, given)
-  // A cluster keeps its proxies, and opens no further port unasked.
-  const proxyPort = given.proxyPort ?? (given.shards === undefined ? undefined : last.proxyPort)
   const grown = readFormer(given)
-  const flags = { ...given, proxyPort, cache: given.cache === true || last.isCache === true, ...grown?.flags }
+  const isAnew = changesKind(last, given)
+  // A cluster keeps its ports and its proxies, and opens no further port unasked.
+  const kept = given.shards === undefined ? undefined : last
+  const ports = { port: given.port ?? kept?.port, proxyPort: given.proxyPort ?? kept?.proxyPort }
+  const flags = { ...given, ...ports, cache: given.cache === true || last.isCache === true, ...grown?.flags }
   const nodes = changeOfNodes(output, last, planOf(flags))
   const plan = { ...planOf(flags, nodes?.to.flat()), links: linksOf(flags, last) }
   const clash = plan.hosts.find(host => [SECRETS, CA_FILE, UPDATER, GROWER].includes(host))
   if (clash !== undefined) throw new Mistake(`The output has its own ${clash}; give that host another name.`)
   const wishes = wishesOf(flags, plan)
   const active = shareSecrets(output, plan, flags)
-  if (grown && !last.text) inheritSecrets(output, plan, grown)
+  // The line of the move stays valid for later changes.
+  const from = output.read(GROWN) === undefined ? grown : undefined
+  if (from) inheritSecrets(output, plan, from)
   // The ports of a process that comes or goes are no change of settings.
   const lasting =
     nodes !== undefined || (plan.shards > 0 && last.proxyPort === 0)
@@ -69,8 +72,7 @@ export function init(given: InitFlags): string[] {
   for (const host of plan.hosts) output.put(`${host}/install.sh`, installerOf(plan, host))
   output.put(UPDATER, fromUtf8(updaterOf(plan)), true)
   const expiry = plan.tls ? addCertificates(output, plan.hosts) : undefined
-  // The line of the move stays valid for later changes.
-  const moving = grown && output.read(GROWN) === undefined ? putGrowth(output, plan, grown, flags) : null
+  const moving = from && putGrowth(output, plan, from, flags)
   const after = configurationIn(output, plan, lasting)
   const replaced = describeReplacement(before, after, flags.drop === true)
   const now = serverIn(output, plan.hosts)
@@ -106,11 +108,10 @@ export function init(given: InitFlags): string[] {
  * No change of members leads from sentinels to shards or back, so that is a new deployment.
  * @throws Mistake if it is, without --force
  */
-function changesKind({ files = [] }: LastRun, { force, output, shards }: InitFlags): boolean {
-  const hadSentinels = files.some(file => file.endsWith('/sentinel.conf'))
-  if (files.length === 0 || hadSentinels === (shards === undefined)) return false
+function changesKind({ files = [], hasSentinels }: LastRun, { force, output, shards }: InitFlags): boolean {
+  if (files.length === 0 || hasSentinels === (shards === undefined)) return false
   if (force) return true
-  const rest = hadSentinels
+  const rest = hasSentinels
     ? `servers and sentinels. To move them to shards, add --grow-from ${output}, and name another --output.`
     : 'a cluster. Repeat --shards, or name another directory with --output.'
   throw new Mistake(`Nothing was written, because ${output} has the files of ${rest}`)

@@ -23,6 +23,9 @@ export interface LastRun {
   readonly files?: readonly string[]
   readonly text?: string
   readonly isCache?: boolean
+  readonly hasSentinels?: boolean
+  /** The lowest port of a cluster's nodes. */
+  readonly port?: number | undefined
   /** Only of a cluster; 0 if it has no proxies. */
   readonly proxyPort?: number | undefined
   /** The steps from these hosts were printed before. */
@@ -38,10 +41,13 @@ export function lastRunIn(output: Output): LastRun {
   const text = files.map(file => output.read(file)).join('\n')
   const [proxy = ''] = files.filter(isOfProxy).map(file => output.read(file))
   const proxyPort = Number(/^(?:tls-)?port ([1-9]\d*)$/m.exec(proxy)?.[1] ?? 0)
+  const ports = files.flatMap(file => /\/redis-(\d+)\.conf$/.exec(file)?.[1] ?? []).map(Number)
   return {
     hosts,
     files,
     text,
+    hasSentinels: files.some(file => file.endsWith('/sentinel.conf')),
+    port: ports.length > 0 ? Math.min(...ports) : undefined,
     proxyPort: /^cluster-enabled yes$/m.test(text) ? proxyPort : undefined,
     isCache: /^cache-mode yes$/m.test(text),
     deploymentId: /^deployment-id (.+)$/m.exec(text)?.[1],

@@ -32,10 +32,10 @@ export interface InitFlags {
   readonly output: string
   readonly shards?: number
   readonly tls?: boolean
-  readonly port?: number
-  readonly sentinelPort?: number
+  readonly port?: number | undefined
+  readonly sentinelPort?: number | undefined
   readonly proxyPort?: number | undefined
-  readonly name?: string
+  readonly name?: string | undefined
   readonly password?: string | undefined
   readonly quorumWrites?: string
   readonly cache?: boolean

@@ -82,6 +82,28 @@ test('a cluster for a move keeps the logins and the URL, and lacks no setting', 
   for (const script of names('new/{grow,*/move}.sh')) expect(exec('sh', '-n', script).status).toBe(0)
 })
 
+test('a move takes the line of the first run, and its directory needs no --port later', () => {
+  const flags = { name: 'prod', port: 7001, sentinelPort: 5000 }
+  run(flags)
+  const cluster = { output: path('new'), shards: 3 }
+  expect(run({ ...flags, ...cluster, growFrom: output })).toContain('only: 8001, ')
+  writeFileSync(path('new/.grown'), '')
+  expect(run(cluster)).toContain('is up to date')
+})
+
+test('a move that would not be what its flags say is refused', () => {
+  run()
+  run({ output: path('other') })
+  const grow = flags => () => run({ output: path('new'), growFrom: output, shards: 3, ...flags })
+  expect(grow({ cache: true })).toThrow('is no cache')
+  expect(grow({ quorumWrites: 'no' })).toThrow('needs quorum writes')
+  expect(grow({ output })).toThrow('a directory of its own')
+  expect(grow({ output: path('other'), force: true })).toThrow('a directory of its own')
+  expect(grow({ growFrom: path('nope') })).toThrow(`${path('nope')} has no files of sentinels`)
+  grow({})()
+  expect(grow({ growFrom: path('other') })).toThrow('both need the same')
+})
+
 test('each server gets the zone of its host', () => {
   expect(run()).toContain('--zones x,y,z')
   expect(() => run({ zones: ['x,y'] })).toThrow('2 zones for 3 hosts')
