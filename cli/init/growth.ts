@@ -136,7 +136,7 @@ set -eu
 for word; do
   case $word in
     --for | --for=* | --force | --drop | [0-9]*) ;;
-    *) echo 'This takes --for <time> and --force. Until the switch, --drop deletes the shards.' >&2 && exit 1 ;;
+    *) echo 'This takes --for <time> and --force. Until the switch, --drop undoes it.' >&2 && exit 1 ;;
   esac
 done
 cd -- "$(dirname -- "$0")"
